@@ -45,7 +45,10 @@ class ImportRulesTest {
 
   private static final List<List<String>> SYNC_LAYERS =
       List.of(
-          List.of("task", "event", "keys"),
+          List.of("task", "event"),
+          List.of("service"),
+          List.of("trigger", "keys"),
+          List.of("queue"),
           List.of("engine"),
           List.of("plan"),
           List.of("reconcile"),
@@ -244,14 +247,6 @@ class ImportRulesTest {
   static void syncStagesSeeOnlyWhatIsBelow(JavaClasses classes) {
     checkLayers(classes, "io.cadastre.server.sync", SYNC_LAYERS);
   }
-
-  @ArchTest
-  static final ArchRule NO_SYNC_STAGE_IMPORTS_THE_ENTRY_POINTS =
-      noClasses()
-          .that(resideInAPackage("io.cadastre.server.sync.*"))
-          .and(DescribedPredicate.not(in("..sync.task", "..sync.event")))
-          .should()
-          .dependOnClassesThat(resideInAPackage("io.cadastre.server.sync"));
 
   /** Many methods of these stages are public only because the stages call each other. */
   @ArchTest

@@ -169,6 +169,13 @@ public interface SyncKeys {
                   + " fraction of the mount and cadastre.master.metadata.sync.delete.guard.count. 1"
                   + " disables the guard.");
 
+  ConfigKey<Duration> SYNC_DELETE_GUARD_PERIOD =
+      key("cadastre.master.metadata.sync.delete.guard.period", DurationType.between("0", "7d"))
+          .defaultValue("1h")
+          .doc(
+              "The mass-delete guard adds up the deletes of all syncs of a mount for this long. With"
+                  + " 0, it judges each sync alone.");
+
   ConfigKey<Integer> SYNC_DELETES_IN_MEMORY =
       key(
               "cadastre.master.metadata.sync.deletes.in.memory",

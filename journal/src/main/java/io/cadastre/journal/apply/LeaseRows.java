@@ -46,7 +46,8 @@ public final class LeaseRows {
   }
 
   static void apply(StoreBatch batch, ClusterState state, WriteLease lease) {
-    if (state.formatLevel < FormatVersion.WRITE_LEASES) {
+    if (state.formatLevel
+        < (lease.getUser().isEmpty() ? FormatVersion.WRITE_LEASES : FormatVersion.LEASE_WRITERS)) {
       throw new ApplyException("WriteLease is too new", state.stateIndex());
     }
     update(
@@ -55,12 +56,12 @@ public final class LeaseRows {
         NamespacePath.of(lease.getPath()),
         old ->
             switch (lease.getStep()) {
-              case BEGIN -> old.withWriters(old.writers() + 1, state.clusterMillis);
-              case END -> old.withWriters(old.writers() - 1, old.begunMillis());
+              case BEGIN -> old.begun(lease.getUser(), state.clusterMillis, state.stateIndex());
+              case END -> old.ended(lease.getUser());
               case EXPIRE ->
                   state.pastMillis(old.begunMillis()) > lease.getExpiredMillis()
                       ? old
-                      : old.withWriters(0, 0);
+                      : old.expired();
               default -> throw new ApplyException("A write lease has an unknown step");
             });
   }

@@ -134,5 +134,11 @@ public final class FormatVersion {
   /** From this level on, cluster time can be set back. */
   public static final int TIME_REPAIRS = 14;
 
+  /** From this level on, a write lease names its writers. */
+  public static final int LEASE_WRITERS = 14;
+
+  /** From this level on, a guarded mount records how many deletes keep it guarded. */
+  public static final int GUARD_DELETES = 14;
+
   private FormatVersion() {}
 }

@@ -3,8 +3,12 @@ package io.cadastre.journal.store;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * The row of the `leases` family. Its key is a path and not an inode, because an upload goes to its
@@ -13,14 +17,25 @@ import java.nio.charset.StandardCharsets;
  * @param writers the uploads that have begun and not ended
  * @param begunMillis the cluster time at which the last of them began
  * @param keyLeases the rows of the `key-leases` family that include this path
- * @param owner the owner of an entry that a sync creates at this path; empty for the usual one
+ * @param owner the user whose key lease claims the entry at this path; empty if none does
+ * @param named the users of the open uploads, the first one first. Earlier format levels name none
  */
-public record WriteLeaseRow(int writers, long begunMillis, int keyLeases, String owner) {
-  public static final WriteLeaseRow NONE = new WriteLeaseRow(0, 0, 0, "");
+public record WriteLeaseRow(
+    int writers, long begunMillis, int keyLeases, String owner, List<Writer> named) {
+  public static final WriteLeaseRow NONE = new WriteLeaseRow(0, 0, 0, "", List.of());
+
+  /**
+   * The open uploads of one user.
+   *
+   * @param sinceIndex the state index at which the last of them began
+   */
+  public record Writer(String user, int uploads, long sinceIndex) {}
 
   private static final byte FORMAT = 1;
   private static final byte WITH_KEY_LEASES = 2;
+  private static final byte WITH_WRITERS = 3;
   private static final int BYTES = 1 + Integer.BYTES + Long.BYTES;
+  private static final int WRITER_BYTES = 2 * Integer.BYTES + Long.BYTES;
 
   /** Ends the parent's path in a key, so that the leases of one directory are adjacent. */
   private static final char SEPARATOR = '\0';
@@ -30,40 +45,117 @@ public record WriteLeaseRow(int writers, long begunMillis, int keyLeases, String
     if (row == null) {
       return NONE;
     }
-    boolean isLong = row.length >= BYTES + Integer.BYTES && row[0] == WITH_KEY_LEASES;
+    boolean isLong =
+        row.length >= BYTES + Integer.BYTES
+            && (row[0] == WITH_KEY_LEASES || row[0] == WITH_WRITERS);
     if (!isLong && (row.length != BYTES || row[0] != FORMAT)) {
       throw new MetadataException(ErrorCode.CORRUPT, "A lease row has an unknown format");
     }
     ByteBuffer in = ByteBuffer.wrap(row, 1, row.length - 1);
+    int writers = in.getInt();
+    long begunMillis = in.getLong();
+    int keyLeases = isLong ? in.getInt() : 0;
+    List<Writer> named = row[0] == WITH_WRITERS ? decodeWriters(in) : List.of();
     return new WriteLeaseRow(
-        in.getInt(),
-        in.getLong(),
-        isLong ? in.getInt() : 0,
-        StandardCharsets.UTF_8.decode(in).toString());
+        writers, begunMillis, keyLeases, StandardCharsets.UTF_8.decode(in).toString(), named);
+  }
+
+  private static List<Writer> decodeWriters(ByteBuffer in) {
+    List<Writer> named = new ArrayList<>();
+    try {
+      for (int left = in.getInt(); left > 0; left--) {
+        int length = in.getInt();
+        String user = StandardCharsets.UTF_8.decode(in.slice(in.position(), length)).toString();
+        in.position(in.position() + length);
+        named.add(new Writer(user, in.getInt(), in.getLong()));
+      }
+    } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
+      throw new MetadataException(ErrorCode.CORRUPT, "A lease row is truncated", e);
+    }
+    return List.copyOf(named);
   }
 
   public byte[] encode() {
-    if (keyLeases == 0) {
+    if (keyLeases == 0 && named.isEmpty()) {
       return ByteBuffer.allocate(BYTES).put(FORMAT).putInt(writers).putLong(begunMillis).array();
     }
-    byte[] name = owner.getBytes(StandardCharsets.UTF_8);
-    return ByteBuffer.allocate(BYTES + Integer.BYTES + name.length)
-        .put(WITH_KEY_LEASES)
+    byte[] users = named.isEmpty() ? new byte[0] : encodeWriters();
+    byte[] name = (keyLeases == 0 ? "" : owner).getBytes(StandardCharsets.UTF_8);
+    return ByteBuffer.allocate(BYTES + Integer.BYTES + users.length + name.length)
+        .put(named.isEmpty() ? WITH_KEY_LEASES : WITH_WRITERS)
         .putInt(writers)
         .putLong(begunMillis)
         .putInt(keyLeases)
+        .put(users)
         .put(name)
         .array();
   }
 
-  public WriteLeaseRow withWriters(int count, long millis) {
-    return new WriteLeaseRow(Math.max(0, count), millis, keyLeases, owner);
+  private byte[] encodeWriters() {
+    List<byte[]> users =
+        named.stream().map(writer -> writer.user().getBytes(StandardCharsets.UTF_8)).toList();
+    ByteBuffer out =
+        ByteBuffer.allocate(
+            Integer.BYTES + users.stream().mapToInt(user -> WRITER_BYTES + user.length).sum());
+    out.putInt(named.size());
+    for (int i = 0; i < named.size(); i++) {
+      out.putInt(users.get(i).length).put(users.get(i));
+      out.putInt(named.get(i).uploads()).putLong(named.get(i).sinceIndex());
+    }
+    return out.array();
+  }
+
+  public Optional<Writer> writer(String user) {
+    return named.stream().filter(writer -> writer.user().equals(user)).findFirst();
+  }
+
+  /** Whether an upload is open that began below the format level that names writers. */
+  public boolean hasUnnamedWriter() {
+    return writers > named.stream().mapToInt(Writer::uploads).sum();
+  }
+
+  /**
+   * @param user empty for an upload without a name
+   */
+  public WriteLeaseRow begun(String user, long millis, long stateIndex) {
+    List<Writer> all = new ArrayList<>(named);
+    Optional<Writer> earlier = writer(user);
+    if (earlier.isPresent()) {
+      all.set(
+          all.indexOf(earlier.get()), new Writer(user, earlier.get().uploads() + 1, stateIndex));
+    } else if (!user.isEmpty()) {
+      all.add(new Writer(user, 1, stateIndex));
+    }
+    return new WriteLeaseRow(writers + 1, millis, keyLeases, owner, List.copyOf(all));
+  }
+
+  /**
+   * @param user empty for an upload without a name, or else the oldest one
+   */
+  public WriteLeaseRow ended(String user) {
+    if (user.isEmpty() ? writers == 0 : writer(user).isEmpty()) {
+      return this;
+    }
+    String whose = user.isEmpty() && !hasUnnamedWriter() ? named.get(0).user() : user;
+    List<Writer> all = new ArrayList<>();
+    for (Writer writer : named) {
+      int uploads = writer.uploads() - (writer.user().equals(whose) ? 1 : 0);
+      if (uploads > 0) {
+        all.add(new Writer(writer.user(), uploads, writer.sinceIndex()));
+      }
+    }
+    return new WriteLeaseRow(writers - 1, begunMillis, keyLeases, owner, List.copyOf(all));
+  }
+
+  /** Without any upload. */
+  public WriteLeaseRow expired() {
+    return new WriteLeaseRow(0, 0, keyLeases, owner, List.of());
   }
 
   /** Adds to the number of key leases. The first owner stays. */
   public WriteLeaseRow plusKeyLeases(int difference, String claimant) {
     return new WriteLeaseRow(
-        writers, begunMillis, keyLeases + difference, owner.isEmpty() ? claimant : owner);
+        writers, begunMillis, keyLeases + difference, owner.isEmpty() ? claimant : owner, named);
   }
 
   public static byte[] key(NamespacePath path) {

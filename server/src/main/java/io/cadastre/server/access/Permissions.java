@@ -137,4 +137,31 @@ public final class Permissions {
         .map(reason -> ". Only its owner has access, because its ACL cannot be read: " + reason)
         .orElse(". It has an ACL, which `cadastre fs getfacl` shows");
   }
+
+  /** Whether the caller may change the inode's mode, and so can get any access to it. */
+  public static boolean owns(Caller caller, InodeAccess inode) {
+    return caller.superuser() || caller.user().equals(inode.owner());
+  }
+
+  /**
+   * Refuses a call that would make a bucket's entry lose its permissions while its bytes stay,
+   * unless those bytes are open to the caller anyway.
+   *
+   * @param action what the call does, for the message
+   * @throws MetadataException PERMISSION_DENIED
+   */
+  public static void checkMayOpen(
+      Caller caller, NamespacePath path, InodeAccess inode, String action) {
+    if (!owns(caller, inode) && !allows(caller, inode, READ)) {
+      throw new MetadataException(
+              ErrorCode.PERMISSION_DENIED,
+              "Permission denied: user "
+                  + caller.user()
+                  + " may not read "
+                  + path
+                  + ", which would lose its owner and mode by "
+                  + action)
+          .with("path", path);
+    }
+  }
 }

@@ -9,12 +9,13 @@ import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.time.TimeSource;
 import io.cadastre.journal.raft.Journal;
 import io.cadastre.server.namespace.upkeep.TreeChanger;
-import io.cadastre.server.sync.SyncService;
 import io.cadastre.server.sync.event.Webhooks;
 import io.cadastre.server.sync.pool.ListingsAhead;
 import io.cadastre.server.sync.pool.SyncPace;
 import io.cadastre.server.sync.pool.SyncPool;
+import io.cadastre.server.sync.queue.SyncPools;
 import io.cadastre.server.sync.run.SyncSettings;
+import io.cadastre.server.sync.service.SyncService;
 import io.cadastre.server.sync.task.SyncSchedules;
 import io.cadastre.server.sync.task.SyncTasks;
 import io.cadastre.server.transaction.Failpoints;
@@ -51,7 +52,7 @@ record SyncParts(
       Metrics metrics,
       Runnable admission,
       Failpoints failpoints) {
-    SyncService.Pools pools = pools(configuration, executors, metrics);
+    SyncPools pools = pools(configuration, executors, metrics);
     SyncService sync =
         new SyncService(
             changes.resolver(),
@@ -79,8 +80,10 @@ record SyncParts(
     return new SyncSettings(
         configuration.get(ConfigKeys.SYNC_BATCH_RECORDS),
         BATCHES_IN_FLIGHT,
-        configuration.get(ConfigKeys.SYNC_DELETE_GUARD_COUNT),
-        configuration.get(ConfigKeys.SYNC_DELETE_GUARD_SHARE),
+        new SyncSettings.Guard(
+            configuration.get(ConfigKeys.SYNC_DELETE_GUARD_COUNT),
+            configuration.get(ConfigKeys.SYNC_DELETE_GUARD_SHARE),
+            configuration.get(ConfigKeys.SYNC_DELETE_GUARD_PERIOD).toMillis()),
         configuration.get(ConfigKeys.SYNC_DELETES_IN_MEMORY),
         configuration.get(ConfigKeys.SYNC_DELETES_SPILL_MAX),
         spillDirectory,
@@ -92,7 +95,7 @@ record SyncParts(
         MemoryGauges.pool(configuration, MemoryBound.SYNC_RUNS, metrics));
   }
 
-  private static SyncService.Pools pools(
+  private static SyncPools pools(
       Configuration configuration, MasterExecutors executors, Metrics metrics) {
     SyncPool single =
         new SyncPool(
@@ -119,7 +122,7 @@ record SyncParts(
             configuration.get(ConfigKeys.SYNC_REST), machine::getCpuLoad, TimeSource.system());
     metrics.gauge(MetricNames.SYNC_REST, pace::rest);
     SyncPool invalidated = new SyncPool(executors.syncs, INVALIDATED_THREADS, SYNCS_WAITING);
-    return new SyncService.Pools(single, recursive, invalidated, listings, pace);
+    return new SyncPools(single, recursive, invalidated, listings, pace);
   }
 
   /** Notifies the task runners when an applied entry has changed a task. */

@@ -12,6 +12,7 @@ import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PutKeyLease;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
+import io.cadastre.journal.store.RowCursor;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -47,6 +48,24 @@ public final class KeyLeases {
 
   public static Optional<PutKeyLease> find(AppliedView view, long id) {
     return Optional.ofNullable(view.get(Family.KEY_LEASES, KeyLayout.id(id))).map(LeaseRows::parse);
+  }
+
+  /** Whether a user is writing a key at or below a path. */
+  public static boolean isWriting(AppliedView view, String user, NamespacePath path) {
+    if (!WriteLeases.isHeld(view, path) && !WriteLeases.isHeldBelow(view, path)) {
+      return false;
+    }
+    try (RowCursor rows = view.scan(Family.KEY_LEASES, new byte[0], null)) {
+      for (; rows.valid(); rows.next()) {
+        PutKeyLease lease = LeaseRows.parse(rows.value());
+        if (lease.getUser().equals(user)
+            && !lease.getDeletes()
+            && LeaseRows.paths(lease).stream().anyMatch(path::isPrefixOf)) {
+          return true;
+        }
+      }
+      return false;
+    }
   }
 
   /** Turns a lease into invalidations, for all mounts and peer clusters of its store. */

@@ -8,14 +8,18 @@ import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.WriteLease;
+import io.cadastre.journal.store.DirectoryRow;
 import io.cadastre.journal.store.Family;
+import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.journal.store.WriteLeaseRow;
+import io.cadastre.server.access.Caller;
 import io.cadastre.server.access.Resolution;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
@@ -24,27 +28,45 @@ import java.util.TreeMap;
  * the commit. Below format level 7 there are no leases.
  */
 public final class WriteLeases {
+  private static final long YOUNG_MILLIS = 60_000;
+  private static final int CHECKS_PER_AGE = 10;
+
   private WriteLeases() {}
 
   /**
    * Begins an upload. Its invalidation follows a rename of the parent, and is all that older format
    * levels have.
    */
-  public static List<JournalRecord> begin(AppliedView view, Resolution file) {
+  public static List<JournalRecord> begin(AppliedView view, Resolution file, Caller writer) {
     List<JournalRecord> records = new ArrayList<>(Invalidations.ofFile(view, file));
     if (view.formatLevel() >= FormatVersion.WRITE_LEASES) {
-      records.add(Records.writeLease(WriteLease.Step.BEGIN, file.path(), 0));
+      String user = view.formatLevel() >= FormatVersion.LEASE_WRITERS ? writer.user() : "";
+      records.add(Records.writeLease(WriteLease.Step.BEGIN, file.path(), user));
     }
     return records;
   }
 
-  /** Ends one upload. The caller must look the key up in the store after it has taken this view. */
-  public static List<JournalRecord> end(AppliedView view, Resolution file) {
+  /** Ends one upload of a writer. Look the key up in the store after this view was taken. */
+  public static List<JournalRecord> end(AppliedView view, Resolution file, Caller writer) {
     List<JournalRecord> records = new ArrayList<>(Invalidations.endOfFile(view, file));
-    if (isHeld(view, file.path())) {
-      records.add(Records.writeLease(WriteLease.Step.END, file.path(), 0));
-    }
+    ending(view, file.path(), writer, false).ifPresent(records::add);
     return records;
+  }
+
+  /**
+   * Empty if the writer has no open upload.
+   *
+   * @param anybodys whether another user's upload ends instead
+   */
+  private static Optional<JournalRecord> ending(
+      AppliedView view, NamespacePath file, Caller writer, boolean anybodys) {
+    WriteLeaseRow lease = row(view, file);
+    if (lease.writer(writer.user()).isPresent()) {
+      return Optional.of(Records.writeLease(WriteLease.Step.END, file, writer.user()));
+    }
+    return lease.hasUnnamedWriter() || (anybodys && lease.writers() > 0)
+        ? Optional.of(Records.writeLease(WriteLease.Step.END, file, ""))
+        : Optional.empty();
   }
 
   /**
@@ -58,14 +80,55 @@ public final class WriteLeases {
   }
 
   /**
-   * Ends one upload without a lookup; empty if none is open. The next access still checks the key
-   * once, in case the writer is wrong about its object.
+   * Ends one upload of the caller without a lookup; empty if none is open. A superuser may end
+   * anybody's. The next access still checks the key once, in case the writer is wrong about its
+   * object.
    */
-  public static List<JournalRecord> abort(AppliedView view, NamespacePath file) {
-    return row(view, file).writers() == 0
-        ? List.of()
-        : List.of(
-            Records.writeLease(WriteLease.Step.END, file, 0), Invalidations.ofPath(view, file));
+  public static List<JournalRecord> abort(AppliedView view, NamespacePath file, Caller caller) {
+    return ending(view, file, caller, caller.superuser())
+        .map(end -> List.of(end, Invalidations.ofPath(view, file)))
+        .orElse(List.of());
+  }
+
+  /**
+   * The state index since which a user has been uploading to a file; empty if the user is not. A
+   * lease without a name counts as everybody's.
+   */
+  public static OptionalLong heldSince(AppliedView view, Resolution file, String user) {
+    WriteLeaseRow lease = row(view, file.path());
+    Optional<WriteLeaseRow.Writer> own = lease.writer(user);
+    if (own.isPresent() && isAtSamePlace(view, file, lease, own.get())) {
+      return OptionalLong.of(own.get().sinceIndex());
+    }
+    return lease.hasUnnamedWriter() ? OptionalLong.of(0) : OptionalLong.empty();
+  }
+
+  /**
+   * The user who owns the entry that a sync creates at a leased path; empty for the usual owner.
+   *
+   * @param entry resolved in this view
+   */
+  public static Optional<String> claimant(AppliedView view, Resolution entry, boolean directory) {
+    WriteLeaseRow lease = row(view, entry.path());
+    if (!lease.owner().isEmpty()) {
+      return Optional.of(lease.owner());
+    }
+    return lease.named().stream()
+        .filter(writer -> !directory && isAtSamePlace(view, entry, lease, writer))
+        .map(WriteLeaseRow.Writer::user)
+        .findFirst();
+  }
+
+  /** A lease stays at its path, to which a rename or a mount may have brought other objects. */
+  private static boolean isAtSamePlace(
+      AppliedView view, Resolution entry, WriteLeaseRow lease, WriteLeaseRow.Writer writer) {
+    return view.mounts()
+            .resolve(entry.path())
+            .filter(on -> view.pastMillis(on.mount().mountedMillis()) <= lease.begunMillis())
+            .isPresent()
+        && entry.directories().stream()
+            .map(above -> view.get(Family.DIRECTORIES, KeyLayout.id(above.id())))
+            .allMatch(above -> DirectoryRow.decode(above).reparentIndex() <= writer.sinceIndex());
   }
 
   /** Turns a lease into an invalidation, also for the other mounts and clusters of its store. */
@@ -132,6 +195,17 @@ public final class WriteLeases {
         paths.computeIfAbsent(path.parent(), parent -> new ArrayList<>()).add(path);
       }
     }
+  }
+
+  /**
+   * How old the last check of a leased file may be in a read that has many leases to check. The
+   * older an upload is, the more likely its writer is dead. With intervals that grow with its age,
+   * a lease causes fewer than 100 checks between its first minute and the end of its first day.
+   */
+  public static long intervalMillis(AppliedView view, NamespacePath file, long nowMillis) {
+    WriteLeaseRow lease = row(view, file);
+    long age = nowMillis - view.pastMillis(lease.begunMillis());
+    return lease.keyLeases() > 0 || age < YOUNG_MILLIS ? 0 : age / CHECKS_PER_AGE;
   }
 
   /** The options with which a leased path is synced. */

@@ -2,6 +2,7 @@ package io.cadastre.server.mount;
 
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
+import io.cadastre.core.inode.proto.InodeBodyOrBuilder;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
@@ -62,6 +63,14 @@ public final class NameStates {
         || utf8Length(text) + utf8Length(name) <= NamespacePath.MAX_PATH_BYTES;
   }
 
+  /**
+   * Whether an entry says anything about its store. An incomplete file does not: its object may be
+   * missing or half written.
+   */
+  public static boolean describesStore(InodeBodyOrBuilder entry) {
+    return !entry.getIncomplete();
+  }
+
   private static int utf8Length(String text) {
     return text.getBytes(StandardCharsets.UTF_8).length;
   }
@@ -99,7 +108,7 @@ public final class NameStates {
       if (body != null && holdsMount(name)) {
         return NameState.KEPT;
       }
-      if (body != null && body.getIncomplete()) {
+      if (body != null && !describesStore(body)) {
         return NameState.INCOMPLETE;
       }
       if (excluded) {

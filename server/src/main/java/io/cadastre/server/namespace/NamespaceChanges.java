@@ -10,7 +10,7 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.access.Caller;
 import io.cadastre.server.namespace.operation.OperationFactory;
-import io.cadastre.server.sync.SyncService;
+import io.cadastre.server.sync.service.SyncService;
 import io.cadastre.server.transaction.Applied;
 import io.cadastre.server.transaction.CallContext;
 import io.cadastre.server.transaction.Leadership;

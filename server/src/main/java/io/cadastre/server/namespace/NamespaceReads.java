@@ -31,11 +31,11 @@ import io.cadastre.server.replica.ReadNeed;
 import io.cadastre.server.replica.ReadPass;
 import io.cadastre.server.replica.Recency;
 import io.cadastre.server.replica.ReplicaReads;
-import io.cadastre.server.sync.SyncService;
 import io.cadastre.server.sync.freshness.Freshness;
 import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.freshness.Verdict.PathState;
+import io.cadastre.server.sync.service.SyncService;
 import io.cadastre.server.sync.table.TableSearch;
 import java.util.List;
 import java.util.Optional;
@@ -249,7 +249,7 @@ public final class NamespaceReads {
 
   private boolean wasSmall(NamespacePath directory) {
     try (AppliedView view = replica.newestView()) {
-      return sync.freshness(null).hasStayedSmall(view, directory);
+      return sync.newestFreshness().hasStayedSmall(view, directory);
     }
   }
 

@@ -1,12 +1,15 @@
 /**
- * Metadata sync: compares paths with their store and journals the differences. This package holds
- * the entry points. Open {@code AccessSync} first: it asks for the verdict on a read, and submits
- * what is due to the {@code SyncQueue}. {@code Loads}, {@code KeySyncs}, {@code InvalidationRuns}
- * and {@code ReadAhead} submit the other requests.
+ * Metadata sync: compares paths with their store and journals the differences. Open {@code
+ * service.AccessSync} first: it asks for the verdict on a read, and submits what is due to the
+ * {@code SyncQueue}.
  *
- * <p>Each stage of a run imports only the stages after it in this list:
+ * <p>Each package imports only those after it in this list:
  *
  * <ol>
+ *   <li>{@code task} and {@code event}: the leader's background work
+ *   <li>{@code service}: the entry points for reads and changes
+ *   <li>{@code trigger}: the other sources of runs
+ *   <li>{@code queue}: starts runs, and shares them between callers
  *   <li>{@code engine}: drives one run on its threads
  *   <li>{@code plan}: chooses lookups, directory listings or key ranges
  *   <li>{@code reconcile}: turns responses into decisions

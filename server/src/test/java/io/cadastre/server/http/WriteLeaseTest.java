@@ -11,12 +11,14 @@ import io.cadastre.client.ListStream;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MountOptions;
 import io.cadastre.core.api.proto.FileStatus;
+import io.cadastre.core.testing.ManualTimeSource;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.namespace.upkeep.LeaseExpirer;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.testing.MemoryStore;
 import io.cadastre.ufs.testing.StoreOperation;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -156,6 +158,29 @@ class WriteLeaseTest {
 
     assertThat(listedFiles()).isEqualTo(2);
     assertThat(bucket.requests(StoreOperation.STATUS) - lookups).isLessThanOrEqualTo(1);
+  }
+
+  @Test
+  void theLeasesOfADeadWriterAreCheckedEverMoreRarely() throws Exception {
+    ManualTimeSource time = new ManualTimeSource(System.currentTimeMillis());
+    master.withClusterTime(time);
+    start();
+    for (int i = 0; i < 30; i++) {
+      post("create", "t/d/" + i);
+    }
+    time.advance(Duration.ofHours(10));
+    assertThat(bytes("/b")).isEqualTo(1);
+    bucket.write("t/d/17", 10);
+    bucket.write("t/d/18", 100);
+
+    time.advance(Duration.ofMinutes(59));
+    assertThat(bytes("/b")).isEqualTo(1);
+    assertThat(listedFiles()).isEqualTo(1);
+    time.advance(Duration.ofMinutes(9));
+    assertThat(bytes("/b")).isEqualTo(111);
+
+    bucket.write("t/d/19", 1);
+    assertThat(client.exists("/b/t/d/19").value()).isTrue();
   }
 
   @Test

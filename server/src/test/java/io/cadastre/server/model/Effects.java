@@ -41,7 +41,7 @@ final class Effects {
       compare(namespace, read.path(), depth, marks);
     } else if (loads(read.freshness(), believed)
         && !(self && namespace.find(read.path()) != null)) {
-      SyncModel.run(namespace, read.path(), depth, false, Trouble.NONE, "");
+      SyncModel.run(namespace, read.path(), depth, false, Trouble.NONE, "", marks);
     }
   }
 
@@ -90,13 +90,14 @@ final class Effects {
     return any;
   }
 
-  static void load(Namespace namespace, Step.Load load) {
+  static void load(Namespace namespace, Step.Load load, Marks marks) {
     SyncModel.run(
         namespace,
         load.path(),
         load.recursive() ? SyncModel.Depth.ALL : SyncModel.Depth.CHILDREN,
         load.force(),
         load.trouble(),
-        load.troubled());
+        load.troubled(),
+        marks);
   }
 }

@@ -237,6 +237,11 @@ final class Marks {
     return needed || hasInvalidations();
   }
 
+  /** Whether a directory is known to have no mark of a whole listing. */
+  boolean lacksListing(Inode directory) {
+    return entries.containsKey(directory) && !entries.get(directory).children().exists();
+  }
+
   /** Whether anything was ever given up, so that something may be due by itself. */
   boolean hasInvalidations() {
     return newestInvalidation > 0;

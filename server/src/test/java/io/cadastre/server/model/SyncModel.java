@@ -55,6 +55,7 @@ final class SyncModel {
   private final Step.Trouble trouble;
   private final String troubled;
   private final Scope scope;
+  private final Marks marks;
   private final List<Removal> removals = new ArrayList<>();
 
   private SyncModel(
@@ -63,7 +64,9 @@ final class SyncModel {
       boolean refresh,
       Step.Trouble trouble,
       String at,
-      Scope scope) {
+      Scope scope,
+      Marks marks) {
+    this.marks = marks;
     this.namespace = namespace;
     this.store = store;
     this.refresh = refresh;
@@ -75,7 +78,8 @@ final class SyncModel {
   /**
    * Syncs a path on a mount.
    *
-   * @param refresh whether what is known is compared; else only what is missing is loaded
+   * @param refresh whether what is known is compared; else only what is missing is loaded, except
+   *     in a directory that was never listed
    * @param at where the trouble is
    */
   static void run(
@@ -84,17 +88,19 @@ final class SyncModel {
       Depth depth,
       boolean refresh,
       Step.Trouble trouble,
-      String at) {
+      String at,
+      Marks marks) {
     StoreModel store = namespace.storeOf(path);
     if (trouble != Step.Trouble.GONE) {
-      new SyncModel(namespace, store, refresh, trouble, at, Scope.ALL).run(path, depth);
+      new SyncModel(namespace, store, refresh, trouble, at, Scope.ALL, marks).run(path, depth);
     }
   }
 
   /** Compares a path with its store, which is well. */
   static void compare(Namespace namespace, String path, Depth depth, Scope scope) {
     StoreModel store = namespace.storeOf(path);
-    new SyncModel(namespace, store, true, Step.Trouble.NONE, "", scope).run(path, depth);
+    new SyncModel(namespace, store, true, Step.Trouble.NONE, "", scope, Marks.NONE)
+        .run(path, depth);
   }
 
   /**
@@ -169,7 +175,7 @@ final class SyncModel {
         continue;
       }
       Inode there = store.find(at);
-      entry(parent, name, known, there);
+      entry(parent, name, known, there, refresh);
       if (there == null && known == null) {
         namespace.absent.saidAbsent(parent, name);
       }
@@ -182,13 +188,13 @@ final class SyncModel {
   }
 
   /** Compares one entry; what takes something away is put off. */
-  private void entry(Inode parent, String name, Inode known, Inode there) {
+  private void entry(Inode parent, String name, Inode known, Inode there, boolean compares) {
     if (known == null) {
       if (there != null) {
         parent.children.put(name, created(there));
         parent.changeIndexKnown = false;
       }
-    } else if (!refresh || known.incomplete && (there == null || !there.directory)) {
+    } else if (!compares || known.incomplete && (there == null || !there.directory)) {
       return;
     } else if (there == null) {
       removals.add(new Removal(parent, name, known, null));
@@ -268,7 +274,7 @@ final class SyncModel {
       if (trouble == Step.Trouble.UNREADABLE && Paths.child(path, name).equals(troubled)) {
         continue;
       }
-      entry(known, name, known.children.get(name), stored);
+      entry(known, name, known.children.get(name), stored, refresh || marks.lacksListing(known));
       if (queue != null && stored != null && stored.directory) {
         queue.add(Paths.child(path, name));
       }

@@ -13,9 +13,10 @@ import io.cadastre.core.testing.ManualTimeSource;
 import io.cadastre.server.access.PathResolver;
 import io.cadastre.server.cache.DirectoryCache;
 import io.cadastre.server.namespace.operation.OperationFactory;
-import io.cadastre.server.sync.SyncService;
 import io.cadastre.server.sync.pool.SyncPace;
+import io.cadastre.server.sync.queue.SyncPools;
 import io.cadastre.server.sync.run.SyncSettings;
+import io.cadastre.server.sync.service.SyncService;
 import io.cadastre.server.transaction.Failpoints;
 import java.time.Duration;
 import java.util.Map;
@@ -33,8 +34,8 @@ class NamespaceServiceTest {
             new PathResolver(new DirectoryCache(0)),
             null,
             configuration,
-            new SyncSettings(1, 1, 0, 0, 0, 0, null, 1, 0, 0, 0, null, null),
-            new SyncService.Pools(null, null, null, null, pace),
+            new SyncSettings(1, 1, null, 0, 0, null, 1, 0, 0, 0, null, null),
+            new SyncPools(null, null, null, null, pace),
             new Metrics(),
             () -> {},
             Failpoints.NONE);

@@ -9,7 +9,7 @@ import io.cadastre.server.access.Caller;
 import io.cadastre.server.call.AuditLog;
 import io.cadastre.server.namespace.SyncCommands.FollowedLoad;
 import io.cadastre.server.sync.EndlessDryRun;
-import io.cadastre.server.sync.Loads;
+import io.cadastre.server.sync.trigger.Loads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -10,6 +10,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.cadastre.core.inode.InodeRow;
+import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.journal.store.SyncRow;
 import io.cadastre.server.cache.DirectoryState;
 import io.cadastre.server.cache.Overrides;
@@ -27,6 +28,7 @@ import io.cadastre.server.sync.freshness.MarkBuffer;
 import io.cadastre.server.sync.freshness.Marks;
 import io.cadastre.server.sync.ledger.Ledger;
 import io.cadastre.server.sync.pool.SyncPool;
+import io.cadastre.server.sync.queue.SyncQueue;
 import io.cadastre.server.transaction.StepRunner;
 import io.cadastre.server.transaction.StoreChangeRunner;
 
@@ -91,6 +93,16 @@ class ArchitectureTest {
           .should()
           .callMethodWhere(
               calls(Exclusions.class, "excludes.*").or(calls(KeptDirectories.class, "holdsOne")));
+
+  @ArchTest
+  static final ArchRule ONLY_NAME_STATES_KNOWS_INCOMPLETE_FILES =
+      noClasses()
+          .that()
+          .resideInAPackage("..server.sync..")
+          .should()
+          .callMethodWhere(
+              calls(InodeBody.class, "getIncomplete")
+                  .or(calls(InodeBody.Builder.class, "getIncomplete")));
 
   @ArchTest
   static final ArchRule ONLY_THE_RUNNERS_CONCLUDE =

@@ -4,6 +4,7 @@ import io.cadastre.core.api.proto.Difference;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.server.sync.run.SyncProgress;
+import io.cadastre.server.sync.trigger.Loads;
 import java.util.concurrent.CompletableFuture;
 
 /** A dry run that finds more and more, on a thread of its own, until nobody wants the rest. */

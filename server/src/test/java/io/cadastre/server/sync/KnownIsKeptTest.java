@@ -115,6 +115,20 @@ class KnownIsKeptTest {
   }
 
   @Test
+  void lookupsDeleteNoMoreThanAListingAndANewLeaderKeepsTheRest() {
+    for (int i = 0; i < 610; i++) {
+      String file = String.format("big/f%05d", i);
+      sync.store.remove(file);
+      sync.client.exists("/m/" + file, AT_ONCE);
+    }
+    sync.master.restart();
+
+    assertThat(sync.master.client().loadMetadata("/m", ALL_AGAIN, progress -> {}).getDeleted())
+        .isZero();
+    assertThat(sync.master.client().count("/m").value().getFiles()).isEqualTo(FILES + 2 - 602);
+  }
+
+  @Test
   void aListingThatFailsHalfWayDeletesNothing() {
     sync.store.remove("big/f00000");
     sync.store.remove("small/x");

@@ -54,7 +54,7 @@ public final class AbortUploadOperation implements Operation {
           above.get(above.size() - 1).access(),
           Permissions.WRITE | Permissions.EXECUTE);
     }
-    List<JournalRecord> records = WriteLeases.abort(context.view(), path);
+    List<JournalRecord> records = WriteLeases.abort(context.view(), path, context.caller());
     return records.isEmpty()
         ? new Plan.Nothing(Done.getDefaultInstance())
         : new Plan.Commit(records, Done.newBuilder().setChanged(true).build());

@@ -73,7 +73,8 @@ public final class BeginUploadsOperation implements Operation {
       records.addAll(ParentDirectories.make(context, file, directories).records());
       targets.add(file);
     }
-    targets.forEach(file -> records.addAll(WriteLeases.begin(context.view(), file)));
+    targets.forEach(
+        file -> records.addAll(WriteLeases.begin(context.view(), file, context.caller())));
     boolean mayReplaceUnknown =
         targets.stream()
             .allMatch(file -> CreateFileOperation.mayReplaceUnknown(mount, file, context.caller()));

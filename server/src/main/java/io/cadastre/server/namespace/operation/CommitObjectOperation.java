@@ -4,7 +4,6 @@ import io.cadastre.core.api.proto.CompleteFile;
 import io.cadastre.core.api.proto.FilePaths;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
@@ -18,7 +17,6 @@ import io.cadastre.server.access.PathResolver;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.effects.WriteLeases;
 import io.cadastre.server.lock.LockRequest;
-import io.cadastre.server.mount.LoadedOwnership;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.Plan;
 import io.cadastre.server.transaction.PlanContext;
@@ -39,7 +37,8 @@ import java.util.Optional;
  * because the object implies them in the store.
  *
  * <p>Unless the request names a mode, the entry keeps the owner, group and mode of the file that it
- * replaces, as it does when another program overwrites the object.
+ * replaces, as it does when another program overwrites the object. {@link CommitRights} has the
+ * exceptions.
  */
 public final class CommitObjectOperation implements Operation {
   private final FileBatch files;
@@ -126,27 +125,26 @@ public final class CommitObjectOperation implements Operation {
     ParentDirectories.Made made = ParentDirectories.make(context, file, directories);
     List<JournalRecord> records = new ArrayList<>(made.records());
 
+    CommitRights rights = new CommitRights(context, mount, file);
     if (file.exists()) {
-      DeleteOperation.checkMayRemove(context, path, file.parent(), file.body());
       records.add(Records.delete(file.parentId(), path.name(), file.id(), context.nowMillis()));
     }
-    InodeBody body = NewInode.body(context, InodeKind.FILE, mode, made.group(), List.of()).build();
-    if (!hasMode && file.exists() && !file.body().getIncomplete()) {
-      InodeBody old = file.body();
-      body = body.toBuilder().setMode(old.getMode()).build();
-      if (!mayBeThisUpload(context, mount, file)) {
-        body = body.toBuilder().setOwner(old.getOwner()).setGroup(old.getGroup()).build();
-      }
-    }
+    InodeBody body =
+        rights.ofNewObject(
+            NewInode.body(context, InodeKind.FILE, mode, made.group(), List.of()).build(), hasMode);
     records.add(NewInode.create(context, made.parentId(), path.name(), body));
-    List<JournalRecord> end = WriteLeases.end(context.view(), file);
+    List<JournalRecord> end = WriteLeases.end(context.view(), file, context.caller());
     records.addAll(end);
-    return new ObjectCommit(path, body.getId(), records, loaded(context, file, body, end));
+    return new ObjectCommit(path, body.getId(), records, loaded(context, file, rights, body, end));
   }
 
-  /** The plan that gives the existing entry the attributes of the new one. */
+  /** The plan that gives the existing entry the attributes of the new one, if the caller may. */
   private static Optional<ObjectCommit.Loaded> loaded(
-      PlanContext context, Resolution file, InodeBody wanted, List<JournalRecord> end) {
+      PlanContext context,
+      Resolution file,
+      CommitRights rights,
+      InodeBody wanted,
+      List<JournalRecord> end) {
     if (!file.exists() || file.body().getIncomplete() || file.body().getCompletedBySync()) {
       return Optional.empty();
     }
@@ -160,22 +158,11 @@ public final class CommitObjectOperation implements Operation {
             .build();
     long mtime = InodeRow.mtimeMillis(file.row());
     List<JournalRecord> records = new ArrayList<>();
-    if (!body.equals(old)) {
+    if (!body.equals(old) && rights.mayChangeEntry()) {
       byte[] row = InodeRow.withBody(file.row(), mtime, context.nowMillis(), body);
       records.add(Records.update(file.parentId(), file.path().name(), file.id(), row));
     }
     records.addAll(end);
     return Optional.of(new ObjectCommit.Loaded(file.id(), old.getFingerprint(), mtime, records));
-  }
-
-  /** A sync may have found the upload before its commit. The upload still belongs to its writer. */
-  private static boolean mayBeThisUpload(PlanContext context, MountPoint mount, Resolution file) {
-    InodeBody old = file.body();
-    if (LoadedOwnership.isInherited(mount)) {
-      return old.getCreatedMillis() >= WriteLeases.begunMillis(context.view(), file.path())
-          && LoadedOwnership.inherited(file.parent().access(), false).matches(old);
-    }
-    InodeAccess mountPoint = InodeAccess.of(context.resolve(mount.path()).body());
-    return LoadedOwnership.ofMountPoint(mountPoint, NewInode.FILE_MODE).matches(old);
   }
 }

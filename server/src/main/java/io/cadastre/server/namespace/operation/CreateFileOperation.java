@@ -165,6 +165,10 @@ public final class CreateFileOperation implements Operation {
     ParentDirectories.Made made = ParentDirectories.make(context, file, parents);
     return new Plan.ThroughStore(
         stores.prepareUpload(
-            context, mount, file, made.records(), WriteLeases.begin(context.view(), file)));
+            context,
+            mount,
+            file,
+            made.records(),
+            WriteLeases.begin(context.view(), file, context.caller())));
   }
 }

@@ -68,6 +68,8 @@ public final class DeleteOperation implements Operation {
     MountRules.holdsNoMount(context.view().mounts(), path);
     DirectoryEntry parent = target.parent();
     checkMayRemove(context, path, parent, body);
+    RemovalRule.of(context, path, request)
+        .checkEntry(path.parent(), parent.access(), path.name(), InodeAccess.of(body));
     boolean directory = body.getKind() == InodeKind.DIRECTORY;
     boolean empty = !directory || isEmpty(context.view(), body.getId());
     if (!empty && !request.getRecursive()) {

@@ -21,6 +21,7 @@ import io.cadastre.server.access.Caller;
 import io.cadastre.server.access.HiddenEntries;
 import io.cadastre.server.access.Permissions;
 import io.cadastre.server.access.Resolution;
+import io.cadastre.server.effects.KeyLeases;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.Plan;
@@ -103,6 +104,7 @@ public final class RenameOperation implements Operation {
       Permissions.check(context.caller(), source, InodeAccess.of(body), Permissions.WRITE);
     }
     HiddenEntries.checkNoDirectory(context.view(), to);
+    checkNoOwnWrite(context);
     List<JournalRecord> records = new ArrayList<>();
     if (to.exists()) {
       records.add(replaced(context, body, to));
@@ -176,5 +178,20 @@ public final class RenameOperation implements Operation {
     DeleteOperation.checkPolicies(rename.getPoliciesCount() + records.size(), source);
     records.add(Records.of(rename));
     return records;
+  }
+
+  /**
+   * A key lease was checked against what its path had before. It could claim or hide the files that
+   * a rename brings there.
+   */
+  private void checkNoOwnWrite(PlanContext context) {
+    Caller caller = context.caller();
+    if (!caller.superuser() && KeyLeases.isWriting(context.view(), caller.user(), destination)) {
+      throw new MetadataException(
+              ErrorCode.FILE_STATE,
+              "This user is writing an S3 key at or below the destination; rename after that write"
+                  + " has ended")
+          .with("destination", destination);
+    }
   }
 }

@@ -56,7 +56,7 @@ final class SubtreePermission {
         && !HiddenRows.areIn(view, top.id())) {
       return Optional.empty();
     }
-    RemovalRule rule = new RemovalRule(context.caller());
+    RemovalRule rule = RemovalRule.of(context, top.path(), request);
     long checkedIndex = top.id() == inspectedId ? inspectedIndex : 0;
     inspectedId = top.id();
     inspectedIndex = view.stateIndex();

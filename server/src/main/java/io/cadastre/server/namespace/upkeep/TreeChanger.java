@@ -4,7 +4,7 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.PutTask;
 import io.cadastre.server.access.PathResolver;
 import io.cadastre.server.namespace.operation.StoreAccess;
-import io.cadastre.server.sync.SyncService;
+import io.cadastre.server.sync.service.SyncService;
 import io.cadastre.server.sync.task.TaskRows;
 import io.cadastre.server.transaction.LeaderTask;
 import io.cadastre.server.transaction.Leadership;

@@ -6,6 +6,7 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.journal.store.TotalsRow;
 import io.cadastre.server.access.Resolution;
+import io.cadastre.server.mount.NameStates;
 import io.cadastre.server.sync.freshness.SyncRules;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -106,6 +107,7 @@ public final class EntryCounter {
     }
     return view.hasTotals()
         ? view.totals(InodeRow.id(row)).incompleteFiles() > 0
-        : !allRows(view, InodeRow.id(row), below -> !InodeRow.body(below).getIncomplete());
+        : !allRows(
+            view, InodeRow.id(row), below -> NameStates.describesStore(InodeRow.body(below)));
   }
 }

@@ -2,8 +2,8 @@ package io.cadastre.server.sync.event;
 
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountPoint;
-import io.cadastre.server.sync.Loads;
-import io.cadastre.server.sync.SyncService;
+import io.cadastre.server.sync.service.SyncService;
+import io.cadastre.server.sync.trigger.Loads;
 import io.cadastre.server.transaction.Leadership;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -12,7 +12,7 @@ import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PutEventSource;
 import io.cadastre.server.mount.EventSourceLimit;
 import io.cadastre.server.mount.MountedFileSystems;
-import io.cadastre.server.sync.SyncService;
+import io.cadastre.server.sync.service.SyncService;
 import io.cadastre.server.transaction.LeaderTask;
 import io.cadastre.server.transaction.LeaderTasks;
 import io.cadastre.server.transaction.Leadership;

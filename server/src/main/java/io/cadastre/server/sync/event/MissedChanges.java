@@ -13,10 +13,10 @@ import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.server.access.Resolution;
-import io.cadastre.server.sync.SyncService;
 import io.cadastre.server.sync.compare.EntryCounter;
 import io.cadastre.server.sync.freshness.Freshness;
 import io.cadastre.server.sync.run.DifferenceListener;
+import io.cadastre.server.sync.service.SyncService;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.ufs.spi.StorePlace;
 import io.cadastre.ufs.spi.UfsPath;
@@ -64,7 +64,7 @@ final class MissedChanges implements DifferenceListener {
   MissedChanges(Leadership leadership, SyncService sync) {
     this.leadership = leadership;
     this.freshness = sync.freshness(leadership);
-    this.guardCount = sync.settings().guardCount();
+    this.guardCount = sync.settings().guard().count();
     this.memory = sync.settings().runMemory().openFair();
     try (AppliedView view = leadership.view()) {
       this.beginIndex = view.stateIndex();

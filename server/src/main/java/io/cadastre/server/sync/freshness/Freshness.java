@@ -76,7 +76,7 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
         parts.add(checkScope(view, below, nowMillis, synced));
       }
     }
-    List<Query> inner = rules.partsInside(view, query);
+    List<Query> inner = rules.partsInside(view, query, file -> isChecked(view, file, nowMillis));
     if (inner.isEmpty()) {
       return Verdict.of(parts);
     }
@@ -105,6 +105,18 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
               inside.covered().stream().filter(part -> part.directoryId() != 0).toList()));
     }
     return Verdict.of(parts);
+  }
+
+  /** Whether a leased file was compared recently enough for the age of its lease. */
+  private boolean isChecked(AppliedView view, NamespacePath file, long now) {
+    long interval = WriteLeases.intervalMillis(view, file, now);
+    Read read = interval == 0 ? null : atAnyAge(view, file).orElse(null);
+    if (read == null) {
+      return false;
+    }
+    Covering covering = covering(view, read, SyncDepth.SELF);
+    return (covering.uncovered() == Invalid.NOTHING && !covering.isOld(interval, now))
+        || (absent != null && absentMillis(view, read, covering) + interval > now);
   }
 
   private Verdict checkAll(
@@ -226,7 +238,7 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
         switch (read.loadType()) {
           case NEVER -> false;
           case ALWAYS -> !known;
-          // Without an interval, nothing shows that the parent's listing is recent enough.
+            // Without an interval, nothing shows that the parent's listing is recent enough.
           default -> read.exists() ? !known && !covering.exists() : read.interval() < 0;
         };
     if (loads
@@ -406,12 +418,12 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
   }
 
   /**
-   * Whether a directory has had less than a page of entries since its last listing, so that no
+   * Whether a directory was listed whole, and has had less than a page of entries since, so that no
    * {@link Window} has covered only a part.
    */
   public boolean hasStayedSmall(AppliedView view, NamespacePath path) {
     return atAnyAge(view, path)
-        .filter(Read::isDirectory)
+        .filter(read -> read.isDirectory() && marks.isListed(view, read.target().id()))
         .filter(read -> InodeRow.childCount(read.target().row()) < KeyLimits.MAX_KEYS)
         .filter(
             read ->

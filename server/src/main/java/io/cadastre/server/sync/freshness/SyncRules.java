@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -34,6 +35,10 @@ import java.util.stream.Stream;
  */
 public final class SyncRules {
   private static final int MAX_PARSED_INTERVALS = 1_000;
+
+  /** Every read checks this many leases, however old they are. */
+  private static final int FEW_LEASES = 2;
+
   private static final String INTERVAL = ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL.name();
   private static final String LOAD_TYPE = ConfigKeys.USER_FILE_METADATA_LOAD_TYPE.name();
 
@@ -130,8 +135,12 @@ public final class SyncRules {
     return new Read(mount, path, target, depth, options, interval, loadType(view, path, options));
   }
 
-  /** The policies and uploads below a query's path, which may be due although the path is not. */
-  List<Query> partsInside(AppliedView view, Query query) {
+  /**
+   * The policies and uploads below a query's path, which may be due although the path is not.
+   *
+   * @param isChecked whether a leased file needs no request in a read that has many of them
+   */
+  List<Query> partsInside(AppliedView view, Query query, Predicate<NamespacePath> isChecked) {
     List<Query> parts = new ArrayList<>(0);
     SyncOptions options = query.options();
     boolean recursive = query.depth() == SyncDepth.ALL;
@@ -141,8 +150,12 @@ public final class SyncRules {
           .forEach(path -> parts.add(new Query(path, SyncDepth.ALL, options)));
     }
     if (query.uploads()) {
-      WriteLeases.in(view, query.path(), recursive)
-          .forEach((directory, files) -> addUploads(view, directory, files, options, parts));
+      Map<NamespacePath, List<NamespacePath>> leased =
+          WriteLeases.in(view, query.path(), recursive);
+      if (leased.values().stream().mapToInt(List::size).sum() > FEW_LEASES) {
+        leased.values().forEach(files -> files.removeIf(isChecked));
+      }
+      leased.forEach((directory, files) -> addUploads(view, directory, files, options, parts));
     }
     return parts;
   }

@@ -58,11 +58,24 @@ public record KeyAccess(AppliedView view, PathResolver resolver, Caller caller) 
     Resolution found = withHidden(key.entry());
     checkDeepest(found, Permissions.WRITE | Permissions.EXECUTE);
     InodeAccess directory = deepest(found);
+    checkHidesNoFile(key, found);
     if (found.exists()) {
       Permissions.checkSticky(caller, found.path(), directory, InodeAccess.of(found.body()));
     } else if (!key.isFile() && !key.rest().isEmpty()) {
       // Such a key never gets an entry, so it belongs to the directory's owner.
       Permissions.checkSticky(caller, key.directory(), directory, directory);
+    }
+  }
+
+  /** A key below a file puts a directory in the place of its entry, although its object stays. */
+  private void checkHidesNoFile(KeyPath key, Resolution found) {
+    Resolution first =
+        found.exists() ? found : withHidden(key.entry().ancestor(found.existingDepth() + 1));
+    if (first.exists()
+        && !first.isDirectory()
+        && !(key.isFile() && first.path().equals(key.entry()))) {
+      Permissions.checkMayOpen(
+          caller, first.path(), InodeAccess.of(first.body()), "a key below its name");
     }
   }
 

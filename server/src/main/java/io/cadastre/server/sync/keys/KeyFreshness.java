@@ -19,6 +19,7 @@ import io.cadastre.server.cache.DirectoryEntry;
 import io.cadastre.server.cache.DirectoryState;
 import io.cadastre.server.cache.Overrides;
 import io.cadastre.server.effects.WriteLeases;
+import io.cadastre.server.mount.NameStates;
 import io.cadastre.server.sync.freshness.Freshness;
 import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.Read;
@@ -173,7 +174,7 @@ public record KeyFreshness(
     KeyMark mark = freshness.marks().keys(view, file.parentId(), KeyRows.of(view, file.parentId()));
     return mark.getStateIndex() > 0
         && !mark.getInexact()
-        && !file.body().getIncomplete()
+        && NameStates.describesStore(file.body())
         && !WriteLeases.isHeld(view, file.path())
         && !freshness.marks().isInvalid(view, file, mount.path());
   }

@@ -9,6 +9,7 @@ import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.record.proto.KeyMark;
 import io.cadastre.server.access.Resolution;
+import io.cadastre.server.mount.NameStates;
 import io.cadastre.server.sync.plan.KnownChildren.Known;
 import io.cadastre.server.transaction.KeyHistory;
 import java.util.ArrayList;
@@ -126,7 +127,7 @@ public final class KeyWalk {
 
   private void file(String key, Known file) {
     InodeBody body = file.style().body();
-    if (body.getIncomplete()) {
+    if (!NameStates.describesStore(body)) {
       giveUp(KeyPage.Outcome.WRITING);
     } else if (body.hasMtimeFromStore() && !body.getMtimeFromStore()) {
       giveUp(KeyPage.Outcome.INEXACT);

@@ -13,7 +13,6 @@ import io.cadastre.server.effects.KeyLeases;
 import io.cadastre.server.effects.SkippedEntries;
 import io.cadastre.server.sync.compare.SyncDecision;
 import io.cadastre.server.sync.freshness.Demand;
-import io.cadastre.server.sync.freshness.Marks;
 import io.cadastre.server.sync.run.Count;
 import io.cadastre.server.sync.run.RunState;
 import io.cadastre.server.sync.run.SyncContext;
@@ -311,16 +310,12 @@ public final class Ledger implements AutoCloseable {
     }
   }
 
-  /**
-   * A load says nothing about the known entries. Its mark has a time that no interval accepts, and
-   * never replaces another mark.
-   */
+  /** The mark of a load never replaces another. */
   private void mark(
       long directoryId, PutSyncMark.Depth depth, long millis, long index, long complete) {
-    boolean refresh = context.mode().compares();
     try (AppliedView view = context.leadership().view()) {
-      if (refresh || !context.marks().has(view, directoryId, depth)) {
-        long time = refresh ? Math.max(millis, Marks.OLDEST_MILLIS) : Marks.LOADED_MILLIS;
+      if (context.mode().compares() || !context.marks().has(view, directoryId, depth)) {
+        long time = context.mode().markMillis(millis);
         context
             .buffer()
             .directory(

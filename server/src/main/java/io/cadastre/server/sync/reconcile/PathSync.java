@@ -18,6 +18,7 @@ import io.cadastre.server.sync.freshness.StaleEntries;
 import io.cadastre.server.sync.ledger.Ledger;
 import io.cadastre.server.sync.run.Observation;
 import io.cadastre.server.sync.run.SyncContext;
+import io.cadastre.server.sync.run.SyncMode;
 import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.sync.write.Decisions;
 import io.cadastre.server.sync.write.Pending;
@@ -241,6 +242,7 @@ public record PathSync(SyncContext context, Ledger ledger, Decisions writer) {
     NameStates.Entry entry;
     boolean returns;
     boolean skips;
+    SyncMode mode;
     try (AppliedView view = context.leadership().view()) {
       NameStates.Directory names = context.namesIn(view, target.at(path.parent()), parentId);
       entry =
@@ -248,6 +250,7 @@ public record PathSync(SyncContext context, Ledger ledger, Decisions writer) {
               path.name(),
               lookup.orThrow().orElse(null),
               view.get(Family.CHILDREN, KeyLayout.child(parentId, path.name())));
+      mode = source == Pending.Source.LISTING ? context.modeIn(view, parentId) : context.mode();
       returns = entry.state() == NameState.ABSENT && names.returning(path.name()).isPresent();
       skips =
           (before.invalid() || before.leased())
@@ -284,7 +287,7 @@ public record PathSync(SyncContext context, Ledger ledger, Decisions writer) {
               before.resolution(),
               new AbsentPathCache.Check(before.millis(), before.index(), target.mount()));
     }
-    boolean compared = context.mode().compares() || row == null;
+    boolean compared = mode.decides(row);
     Optional<SyncDecision> decision =
         compared
             ? Decider.decide(
@@ -298,7 +301,7 @@ public record PathSync(SyncContext context, Ledger ledger, Decisions writer) {
       writer.accept(
           new Pending(target.at(path.parent()), parentId, decision.get(), before.index(), found));
     } else if (row != null && status != null) {
-      context.progress().unchanged(context.mode().compares());
+      context.progress().unchanged(mode);
     }
     boolean removes = decision.filter(SyncDecision::removes).isPresent();
     return before.invalid() && compared
@@ -320,7 +323,7 @@ public record PathSync(SyncContext context, Ledger ledger, Decisions writer) {
     }
     new PermissionSync(context, target).update(lookup);
     // Count the root like any other directory, so that the totals add up.
-    context.progress().unchanged(context.mode().compares());
+    context.progress().unchanged(context.mode());
     return Outcome.DIRECTORY;
   }
 }

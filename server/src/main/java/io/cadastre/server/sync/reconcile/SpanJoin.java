@@ -22,6 +22,7 @@ import io.cadastre.server.sync.ledger.Scan;
 import io.cadastre.server.sync.run.Count;
 import io.cadastre.server.sync.run.SpanDigests;
 import io.cadastre.server.sync.run.SyncContext;
+import io.cadastre.server.sync.run.SyncMode;
 import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.sync.source.Page;
 import io.cadastre.server.sync.source.Span;
@@ -67,6 +68,7 @@ final class SpanJoin {
   private final List<Child> children = new ArrayList<>();
   private MountTable mounts;
   private NameStates.Directory names;
+  private SyncMode mode;
   private int lookups;
   private long files;
   private boolean repeat;
@@ -111,6 +113,7 @@ final class SpanJoin {
         return;
       }
       names = context.namesIn(view, target, directory.id());
+      mode = directory.created() ? context.mode() : context.modeIn(view, directory.id());
       if (whole) {
         span.unreadable().forEach(this::unreadable);
         returnUnlisted(view);
@@ -156,7 +159,7 @@ final class SpanJoin {
           boolean canSettle =
               !names.excludes(name)
                   || (saved.getKind() == InodeKind.FILE
-                      && context.mode().compares()
+                      && mode.compares()
                       && !shown.isEmpty()
                       && !span.isEdge(name));
           if (inSpan && canSettle && !shown.contains(name)) {
@@ -224,7 +227,7 @@ final class SpanJoin {
       return;
     }
     boolean known = row != null && InodeRow.isDirectory(row);
-    if ((!whole && !known) || (status == null && !context.mode().compares())) {
+    if ((!whole && !known) || (status == null && !mode.decides(row))) {
       return;
     }
     if (status == null && unreadable.contains(name)) {
@@ -350,7 +353,7 @@ final class SpanJoin {
     } else {
       child.created =
           child.listed
-              && (row == null || context.mode().compares())
+              && mode.decides(row)
               && context.how().origin() != SyncContext.How.Origin.AUDIT;
     }
   }
@@ -362,17 +365,17 @@ final class SpanJoin {
    */
   private boolean decide(String name, UfsStatus status, byte[] row) throws InterruptedException {
     NameStates.Entry entry = names.entry(name, status, row);
-    boolean refresh = context.mode().compares();
+    boolean decides = mode.decides(row);
     Optional<SyncDecision> decision =
-        refresh || row == null || target.mount().isBucket()
+        decides || target.mount().isBucket()
             ? Decider.decide(entry, holds, () -> isEnded(status))
             : Optional.empty();
     if (status != null) {
       listed.countEntries(1);
       files += status.isDirectory() ? 0 : 1;
     }
-    if (status != null && row != null && !(refresh && decision.isPresent())) {
-      unchanged(status, row, decision.isPresent());
+    if (status != null && row != null && !(decides && decision.isPresent())) {
+      unchanged(entry, decision.isPresent());
     } else if (decision.isPresent()) {
       boolean replacedAtEdge = decision.get() instanceof SyncDecision.Replace && span.isEdge(name);
       if (replacedAtEdge) {
@@ -388,7 +391,7 @@ final class SpanJoin {
       writer.accept(
           new Pending(target, directory.id(), decision.get(), span.page().index(), source()));
     }
-    return isKept(entry) && !isMountPoint(name) && (refresh || status.isDirectory());
+    return isKept(entry) && !isMountPoint(name) && (decides || status.isDirectory());
   }
 
   /** Called for an incomplete file, whose decision depends on more than its row. */
@@ -404,16 +407,18 @@ final class SpanJoin {
     return span.page().flat() ? Pending.Source.SUBTREE_LISTING : Pending.Source.LISTING;
   }
 
-  private void unchanged(UfsStatus status, byte[] row, boolean differs) {
+  private void unchanged(NameStates.Entry entry, boolean differs) {
+    UfsStatus status = entry.status();
+    byte[] row = entry.row();
     // A sync keeps a modification time that a user has set.
     boolean otherTime = !status.isDirectory() && status.mtimeMillis() != InodeRow.mtimeMillis(row);
-    if (!context.mode().compares() && (differs || otherTime)) {
+    if (!mode.decides(row) && (differs || otherTime)) {
       listed.setUnverified();
-    } else if (otherTime && !InodeRow.body(row).getIncomplete()) {
+    } else if (otherTime && NameStates.describesStore(entry.body())) {
       listed.setInexact();
     }
     unequal -= differs || otherTime || status.isDirectory() ? 0 : 1;
-    context.progress().unchanged(context.mode().compares());
+    context.progress().unchanged(mode);
   }
 
   private void doubt(String name, byte[] row) {

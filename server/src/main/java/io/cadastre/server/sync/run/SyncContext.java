@@ -62,6 +62,7 @@ public record SyncContext(
     Observations observations,
     SpanDigests digests,
     UnreportedChanges unreported,
+    RecentDeletes recentDeletes,
     RunState run,
     Failpoints failpoints) {
   /**
@@ -122,7 +123,7 @@ public record SyncContext(
 
     /** Whether the mass-delete guard judges the run's deletes. */
     public boolean guardsDeletes() {
-      return mode == SyncMode.COMPARE && !overrideGuard;
+      return mode.writes() && !overrideGuard;
     }
 
     public boolean onAccess() {
@@ -137,6 +138,11 @@ public record SyncContext(
 
   public SyncMode mode() {
     return how.mode();
+  }
+
+  /** See {@link SyncMode#forEntries}. */
+  public SyncMode modeIn(AppliedView view, long directoryId) {
+    return mode().forEntries(() -> marks().isListed(view, directoryId));
   }
 
   /** The names of a directory of the run's mount. */

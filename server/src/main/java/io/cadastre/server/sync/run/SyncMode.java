@@ -1,8 +1,11 @@
 package io.cadastre.server.sync.run;
 
+import io.cadastre.server.sync.freshness.Marks;
+import java.util.function.BooleanSupplier;
+
 /** What a run does about the differences that it finds. */
 public enum SyncMode {
-  /** Creates the missing entries, and leaves the known ones alone. */
+  /** Creates the missing entries, and leaves the known ones of a listed directory alone. */
   LOAD,
   /** Also updates, replaces and deletes known entries. */
   COMPARE,
@@ -19,7 +22,34 @@ public enum SyncMode {
     return force ? COMPARE : LOAD;
   }
 
-  /** Whether known entries are compared. */
+  /**
+   * The mode for the entries of one directory. Rows without a listing's mark come from lookups or
+   * from a part of a listing. Adding to them could give a state that the store never had.
+   *
+   * @param listed whether the directory has that mark
+   */
+  public SyncMode forEntries(BooleanSupplier listed) {
+    return compares() || listed.getAsBoolean() ? this : ofLoad(true, !writes());
+  }
+
+  /**
+   * Whether a run decides about a name, and so may change it.
+   *
+   * @param row the namespace's entry; null if it has none
+   */
+  public boolean decides(byte[] row) {
+    return row == null || compares();
+  }
+
+  /**
+   * The time of the mark for a listing that began at a time. That of a load is too old for every
+   * interval, because the load says nothing about the known entries.
+   */
+  public long markMillis(long millis) {
+    return compares() ? Math.max(millis, Marks.OLDEST_MILLIS) : Marks.LOADED_MILLIS;
+  }
+
+  /** Whether a run verifies all that it passes, and so can replace marks and end a guard. */
   public boolean compares() {
     return this == COMPARE || this == REPORT;
   }

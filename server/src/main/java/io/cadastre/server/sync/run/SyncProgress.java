@@ -247,9 +247,9 @@ public final class SyncProgress {
    *
    * @param compared false if the run only saw that the entry is known
    */
-  public void unchanged(boolean compared) {
+  public void unchanged(SyncMode mode) {
     add(Count.UNCHANGED);
-    if (!compared) {
+    if (!mode.compares()) {
       add(Count.NOT_COMPARED);
     }
   }

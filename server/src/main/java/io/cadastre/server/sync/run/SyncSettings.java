@@ -8,8 +8,6 @@ import java.nio.file.Path;
  *
  * @param batchRecords the most changes in one journal entry
  * @param batchesInFlight the most journal entries that one writer has in flight
- * @param guardCount the mass-delete guard trips above this many entries, descendants included,
- * @param guardShare and above this share of the mount's entries
  * @param deletesInMemory the deletes that one run holds in memory
  * @param deletesSpillBytes the disk space for its other deletes
  * @param concurrency the threads of one recursive run
@@ -22,8 +20,7 @@ import java.nio.file.Path;
 public record SyncSettings(
     int batchRecords,
     int batchesInFlight,
-    long guardCount,
-    double guardShare,
+    Guard guard,
     int deletesInMemory,
     long deletesSpillBytes,
     Path spillDirectory,
@@ -32,4 +29,18 @@ public record SyncSettings(
     long busyWaitMillis,
     long retryMillis,
     MemoryPool queueMemory,
-    MemoryPool runMemory) {}
+    MemoryPool runMemory) {
+  /**
+   * The mass-delete guard trips above both limits.
+   *
+   * @param count of entries, descendants included
+   * @param share of the mount's entries
+   * @param periodMillis for which the deletes of several runs add up
+   */
+  public record Guard(long count, double share, long periodMillis) {
+    /** How many entries syncs may delete from a mount of this size. */
+    public long limit(long entries) {
+      return Math.max(count, (long) (share * entries));
+    }
+  }
+}

@@ -1,6 +1,6 @@
 package io.cadastre.server.sync.task;
 
-import io.cadastre.server.sync.SyncService;
+import io.cadastre.server.sync.service.SyncService;
 import io.cadastre.server.transaction.LeaderTask;
 import io.cadastre.server.transaction.Leadership;
 

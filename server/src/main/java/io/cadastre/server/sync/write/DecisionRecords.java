@@ -3,6 +3,7 @@ package io.cadastre.server.sync.write;
 import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
+import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.FormatVersion;
@@ -13,6 +14,7 @@ import io.cadastre.server.access.Resolution;
 import io.cadastre.server.effects.Invalidations;
 import io.cadastre.server.effects.WriteLeases;
 import io.cadastre.server.mount.LoadedOwnership;
+import io.cadastre.server.mount.NameStates;
 import io.cadastre.server.mount.StoreRows;
 import io.cadastre.server.sync.compare.SyncDecision;
 import io.cadastre.server.sync.freshness.StaleEntries;
@@ -117,7 +119,7 @@ final class DecisionRecords {
         // Another program has written the file since its writer died.
         known.clearAbandoned();
       }
-      if (known.getIncomplete()) {
+      if (!NameStates.describesStore(known)) {
         known.setIncomplete(false).setCompletedBySync(true).setMtimeFromStore(true);
       }
       StoreRows.Merged merged =
@@ -232,11 +234,21 @@ final class DecisionRecords {
           parent.isPresent()
               ? LoadedOwnership.inherited(parent.get(), status.isDirectory()).applyTo(body)
               : body.toBuilder().clearOwner().clearGroup().build();
-      String writer = view.leaseCount() == 0 ? "" : WriteLeases.row(view, pending.path()).owner();
-      body = writer.isEmpty() ? body : body.toBuilder().setOwner(writer).build();
+      if (WriteLeases.isHeld(view, pending.path())) {
+        body = claimed(view, pending, body);
+      }
       body = SavedPermissions.restored(view, pending, body);
     }
     return InodeRow.encode(status.mtimeMillis(), now, owned(pending.directory(), body));
+  }
+
+  /** An entry that is being written belongs to its writer. */
+  private InodeBody claimed(AppliedView view, Pending pending, InodeBody body) {
+    return context
+        .resolve(view, pending.path())
+        .flatMap(entry -> WriteLeases.claimant(view, entry, body.getKind() == InodeKind.DIRECTORY))
+        .map(writer -> body.toBuilder().setOwner(writer).build())
+        .orElse(body);
   }
 
   /** The attributes of a new entry's directory; empty if the mount does not inherit. */

@@ -90,7 +90,7 @@ public abstract sealed class Decisions permits SyncWriter, DifferenceReporter {
         String name = KeyLayout.nameOf(rows.key());
         InodeBody body = InodeRow.body(rows.value());
         // The lock of each entry decides whether it stays too.
-        if (!body.getIncomplete() && NameStates.fits(directory.path(), name)) {
+        if (NameStates.describesStore(body) && NameStates.fits(directory.path(), name)) {
           write(
               new Pending(
                   directory,

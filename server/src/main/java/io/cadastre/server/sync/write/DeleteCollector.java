@@ -4,27 +4,16 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.memory.MemoryBound;
 import io.cadastre.core.mount.MountPoint;
-import io.cadastre.core.path.NamespacePath;
-import io.cadastre.core.shell.ShellWords;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.Records;
-import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.record.proto.StoreChanged;
 import io.cadastre.server.effects.WriteLeases;
-import io.cadastre.server.lock.LockRequest;
-import io.cadastre.server.lock.LockedPaths;
 import io.cadastre.server.sync.buffer.SpillQueue;
-import io.cadastre.server.sync.compare.EntryCounter;
 import io.cadastre.server.sync.freshness.StaleEntries;
 import io.cadastre.server.sync.run.Count;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncSettings;
 import io.cadastre.server.sync.run.SyncTarget;
-import io.cadastre.server.transaction.MetadataExceptions;
 import io.cadastre.server.transaction.SteppedIntent;
-import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
@@ -38,7 +27,6 @@ public final class DeleteCollector implements AutoCloseable {
   private final SyncTarget target;
   private final MountPoint mount;
   private final SpillQueue<Pending> deletes;
-  private long entries;
 
   /** Tests a delete, and may consume it. */
   private interface Filter<E extends Exception> {
@@ -115,11 +103,13 @@ public final class DeleteCollector implements AutoCloseable {
   public void finish(Decisions writer, boolean wholeMount) throws InterruptedException {
     if (deletes.size() > 0 && context.how().guardsDeletes()) {
       guard(writer, wholeMount);
+    } else if (context.how().overrideGuard() && context.mode().writes()) {
+      context.recentDeletes().forget(mount.mountId());
     }
     write(writer, delete -> true);
     // A part that could not be read may contain the deletes that tripped the guard.
     if (wholeMount && mount.guarded() && context.mode().writes() && context.progress().isWhole()) {
-      journalGuard("");
+      new DeleteGuard(context, mount).clear();
     }
   }
 
@@ -186,86 +176,15 @@ public final class DeleteCollector implements AutoCloseable {
       context.progress().condition("GUARDED: " + mount.guardReason());
       return true;
     }
-    if (tripped()) {
-      hold();
-      return true;
-    }
-    return false;
-  }
-
-  /** Whether the deletes exceed both the guard's count and its share of the mount. */
-  private boolean tripped() {
+    DeleteGuard guard = new DeleteGuard(context, mount);
     try (AppliedView view = context.leadership().view()) {
-      long limit = context.settings().guardCount();
-      PlaceCheck places = new PlaceCheck(context);
-      entries = 0;
       filter(
           delete -> {
-            // The cluster may have renamed or deleted the directory since it was listed.
-            if (places.isInPlace(view, delete)) {
-              entries += 1 + EntryCounter.below(view, delete.decision().inodeId(), Long.MAX_VALUE);
-            }
+            guard.count(view, delete);
             return false;
           });
-      if (entries <= limit) {
-        return false;
-      }
-      // Only entries from before the run count, so that its creates do not offset its deletes.
-      long all =
-          context
-                  .directory(view, mount.path())
-                  .map(
-                      top ->
-                          EntryCounter.onMount(
-                                  view, context.freshness().rules(), top, Long.MAX_VALUE)
-                              .entries())
-                  .orElse(0L)
-              - context.progress().sum(Count.CREATED)
-              - context.progress().positions().createdEarlier(mount.mountId());
-      return entries > context.settings().guardShare() * all;
     }
-  }
-
-  private void hold() throws InterruptedException {
-    String reason =
-        "the store lacks "
-            + entries
-            + " of the known entries, more than the mass-delete guard allows; check the store, then"
-            + " run `cadastre fs load-metadata -R -F --override-guard "
-            + ShellWords.quote(mount.path())
-            + "` to delete them from the namespace";
-    context.progress().condition("GUARDED: " + reason);
-    journalGuard(reason);
-  }
-
-  /** Journals the mount's guard state, so that every replica and the next leader know. */
-  private void journalGuard(String reason) throws InterruptedException {
-    NamespacePath path = mount.path();
-    try (LockedPaths locks =
-        context
-            .leadership()
-            .locks()
-            .await(
-                LockRequest.nameLock("mounts"), System.nanoTime() + TimeUnit.SECONDS.toNanos(10))) {
-      PutMount row;
-      try (AppliedView view = context.leadership().view()) {
-        MountPoint current = view.mounts().at(path).orElse(null);
-        if (current == null
-            || current.mountId() != mount.mountId()
-            || current.guardReason().equals(reason)) {
-          return;
-        }
-        row =
-            view.storedMount(current.mountId()).toBuilder()
-                .setGuardReason(reason)
-                .setGuardMillis(reason.isEmpty() ? 0 : context.leadership().clock().millis())
-                .build();
-      }
-      context.leadership().appendBlocking(List.of(Records.of(row))).get();
-    } catch (ExecutionException e) {
-      MetadataException cause = MetadataExceptions.unwrap(e);
-      context.progress().fail(path, cause.code(), cause.getMessage());
-    }
+    return guard.holds();
   }
 
   @Override

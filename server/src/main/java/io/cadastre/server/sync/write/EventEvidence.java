@@ -74,7 +74,9 @@ record EventEvidence(SyncContext context, AppliedView view) {
 
   private static boolean isRewritten(SyncTarget directory, byte[] row, UfsStatus status) {
     InodeBody known = InodeRow.body(row);
-    if (status.isDirectory() || known.getIncomplete() || known.getFingerprint().isEmpty()) {
+    if (status.isDirectory()
+        || !NameStates.describesStore(known)
+        || known.getFingerprint().isEmpty()) {
       return false;
     }
     return directory.mount().isBucket()
@@ -93,7 +95,9 @@ record EventEvidence(SyncContext context, AppliedView view) {
         }
         path = path.child(KeyLayout.nameOf(rows.key()));
         if (!InodeRow.isDirectory(rows.value())) {
-          return InodeRow.body(rows.value()).getIncomplete() ? Optional.empty() : Optional.of(path);
+          return NameStates.describesStore(InodeRow.body(rows.value()))
+              ? Optional.of(path)
+              : Optional.empty();
         }
         id = InodeRow.id(rows.value());
       }

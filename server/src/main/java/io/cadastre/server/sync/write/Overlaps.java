@@ -8,6 +8,7 @@ import io.cadastre.server.access.Resolution;
 import io.cadastre.server.effects.Invalidations;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.lock.LockedPaths;
+import io.cadastre.server.mount.NameStates;
 import io.cadastre.server.mount.StoreRows;
 import io.cadastre.server.sync.compare.SyncDecision;
 import io.cadastre.server.sync.run.Observation;
@@ -76,7 +77,7 @@ final class Overlaps {
       if (known == null || !known.parentExists() || entry.isRoot() || !entry.isOn(view.mounts())) {
         return;
       }
-      if (!bySync && known.exists() && known.body().getIncomplete()) {
+      if (!bySync && known.exists() && !NameStates.describesStore(known.body())) {
         // No sync compares this file. The client that ends it may have an older response.
         if (observation.confirms(path, known.row(), status -> true)
             || observation.confirms(path, null, status -> true)) {

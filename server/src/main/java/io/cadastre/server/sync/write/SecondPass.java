@@ -282,7 +282,7 @@ final class SecondPass {
                   entry,
                   DecisionRecords.holds(pending),
                   () -> context.isEnded(pending.directory(), status))
-              .filter(found -> context.mode().compares() || found instanceof SyncDecision.Create);
+              .filter(found -> context.modeIn(view, pending.directoryId()).decides(row));
       List<JournalRecord> made = new ArrayList<>();
       if (decision.isPresent()) {
         made.addAll(plan(view, pending, decision.get(), index, row));

@@ -357,7 +357,7 @@ public final class SyncWriter extends Decisions {
 
   /** The entry was created meanwhile. */
   private void recheckMade(AppliedView view, Pending pending, byte[] row) {
-    if (pending.agreesWith(row) || !context.mode().compares()) {
+    if (pending.agreesWith(row) || !context.modeIn(view, pending.directoryId()).decides(row)) {
       context.progress().add(Count.SKIPPED);
     } else {
       busy.add(pending);

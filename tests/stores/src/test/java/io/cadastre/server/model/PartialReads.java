@@ -25,7 +25,6 @@ import java.util.stream.IntStream;
  * {@link GuardOracle} the deletes. A file's size is its version.
  */
 final class PartialReads {
-  private static final String DIRECTORY = PartsRun.MOUNT + "/d";
   private static final int STEPS = 14;
 
   /** Longer than a request and its response. */
@@ -45,6 +44,7 @@ final class PartialReads {
   private final Dice dice;
   private final RandomFaults faults;
   private final BucketEndpoint endpoint;
+  private final String directory;
   private final String keyPrefix;
   private final Scale scale;
   private final DirectoryHistory history = new DirectoryHistory();
@@ -66,7 +66,9 @@ final class PartialReads {
     this.dice = dice;
     this.faults = faults;
     this.endpoint = endpoint;
-    this.keyPrefix = prefix + "d/";
+    // The leases of an earlier round stay at their paths.
+    this.directory = PartsRun.MOUNT + "/" + prefix.replace("/", "");
+    this.keyPrefix = prefix + prefix;
     this.scale = scale;
     this.guard = new GuardOracle(world.invariants, scale.guardCount());
     this.mayBeListed = sampled;
@@ -138,7 +140,7 @@ final class PartialReads {
       list(
           dice.chance(50)
               ? options.withPrefix(anyName().substring(0, 4))
-              : options.withStartAfter(DIRECTORY + "/" + anyName()).withLimit(limit));
+              : options.withStartAfter(directory + "/" + anyName()).withLimit(limit));
     }
   }
 
@@ -150,7 +152,7 @@ final class PartialReads {
     Optional<Map<String, Long>> page = list(first);
     while (page.isPresent() && page.get().size() == limit) {
       shown.putAll(page.get());
-      page = list(first.withStartAfter(DIRECTORY + "/" + shown.lastKey()));
+      page = list(first.withStartAfter(directory + "/" + shown.lastKey()));
     }
     if (page.isPresent()) {
       shown.putAll(page.get());
@@ -184,7 +186,7 @@ final class PartialReads {
     world.history.note("list " + options);
     Map<String, Long> shown = new TreeMap<>();
     boolean guarded = false;
-    try (ListStream pages = world.client.list(DIRECTORY, options)) {
+    try (ListStream pages = world.client.list(directory, options)) {
       while (pages.hasNext()) {
         Page page = pages.next();
         guarded |= page.served().staleReason().startsWith("GUARDED");
@@ -225,7 +227,7 @@ final class PartialReads {
       String name = anyName();
       world.history.note("look up " + name);
       history.touched(List.of(name));
-      world.client.exists(DIRECTORY + "/" + name, ReadOptions.DEFAULT.withSyncIntervalMillis(0));
+      world.client.exists(directory + "/" + name, ReadOptions.DEFAULT.withSyncIntervalMillis(0));
       guard.check(known());
     }
   }
@@ -235,7 +237,7 @@ final class PartialReads {
       mayBeListed = true;
       world.history.note("load");
       world.client.loadMetadata(
-          DIRECTORY, LoadOptions.DEFAULT.withRecursive(dice.chance(50)), progress -> {});
+          directory, LoadOptions.DEFAULT.withRecursive(dice.chance(50)), progress -> {});
       guard.check(known());
     }
   }
@@ -250,9 +252,12 @@ final class PartialReads {
             .distinct()
             .toList();
     FilePaths.Builder paths = FilePaths.newBuilder();
-    names.forEach(name -> paths.addPaths(DIRECTORY + "/" + name));
+    names.forEach(name -> paths.addPaths(directory + "/" + name));
     history.leased(names);
-    guard.exempt(names.stream().map(name -> "d/" + name).toList());
+    guard.exempt(
+        names.stream()
+            .map(name -> directory.substring(PartsRun.MOUNT.length() + 1) + "/" + name)
+            .toList());
     if (!call("begin " + names, CallRequest.newBuilder().setBeginUploads(paths))) {
       return;
     }

@@ -1,4 +1,4 @@
-package io.cadastre.server.sync;
+package io.cadastre.server.sync.queue;
 
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
@@ -15,7 +15,7 @@ import io.cadastre.ufs.spi.UnderFileSystem;
  *
  * @param job what the run does on its thread
  */
-record SyncRequest(
+public record SyncRequest(
     MountPoint mount,
     NamespacePath path,
     SyncDepth depth,
@@ -23,17 +23,18 @@ record SyncRequest(
     Demand demand,
     Job job,
     Window window) {
-  interface Job {
+  public interface Job {
     void run(SyncRun run) throws InterruptedException;
   }
 
-  SyncRequest(
+  public SyncRequest(
       MountPoint mount, NamespacePath path, SyncDepth depth, How how, Demand demand, Job job) {
     this(mount, path, depth, how, demand, job, Window.WHOLE);
   }
 
   /** The comparison of a path, down to a depth. */
-  SyncRequest(MountPoint mount, NamespacePath path, SyncDepth depth, How how, Demand demand) {
+  public SyncRequest(
+      MountPoint mount, NamespacePath path, SyncDepth depth, How how, Demand demand) {
     this(mount, path, depth, how, demand, SyncRun::run);
   }
 

@@ -1,4 +1,4 @@
-package io.cadastre.server.sync;
+package io.cadastre.server.sync.trigger;
 
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
@@ -7,6 +7,9 @@ import io.cadastre.server.sync.freshness.Backlog;
 import io.cadastre.server.sync.freshness.Demand;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.pool.RequestBudget;
+import io.cadastre.server.sync.queue.SyncMemory;
+import io.cadastre.server.sync.queue.SyncQueue;
+import io.cadastre.server.sync.queue.SyncRequest;
 import io.cadastre.server.sync.run.Count;
 import io.cadastre.server.sync.run.SyncContext.How;
 import io.cadastre.server.sync.run.SyncProgress;
@@ -20,7 +23,7 @@ public final class InvalidationRuns {
   private final SyncQueue queue;
   private final SyncMemory memory;
 
-  InvalidationRuns(SyncQueue queue, SyncMemory memory) {
+  public InvalidationRuns(SyncQueue queue, SyncMemory memory) {
     this.queue = queue;
     this.memory = memory;
   }

@@ -1,4 +1,4 @@
-package io.cadastre.server.sync;
+package io.cadastre.server.sync.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

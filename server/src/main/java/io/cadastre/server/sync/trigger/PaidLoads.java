@@ -1,4 +1,4 @@
-package io.cadastre.server.sync;
+package io.cadastre.server.sync.trigger;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
@@ -14,6 +14,9 @@ import io.cadastre.server.sync.freshness.Freshness;
 import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.Read;
 import io.cadastre.server.sync.freshness.SyncDepth;
+import io.cadastre.server.sync.queue.SyncMemory;
+import io.cadastre.server.sync.queue.SyncQueue;
+import io.cadastre.server.sync.queue.SyncRequest;
 import io.cadastre.server.sync.run.Count;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncProgress;
@@ -25,7 +28,7 @@ import io.cadastre.server.transaction.Leadership;
  * was paid. So a directory that is rarely read, or keeps changing, is not listed again and again.
  * Thread-safe.
  */
-final class PaidLoads {
+public final class PaidLoads {
   private static final int MAX_COUNTED_PATHS = 10_000;
 
   private final SyncQueue queue;
@@ -33,12 +36,12 @@ final class PaidLoads {
   private final Cache<NamespacePath, Long> paidPages =
       Caffeine.newBuilder().maximumSize(MAX_COUNTED_PATHS).executor(Runnable::run).build();
 
-  PaidLoads(SyncQueue queue, SyncMemory memory) {
+  public PaidLoads(SyncQueue queue, SyncMemory memory) {
     this.queue = queue;
     this.memory = memory;
   }
 
-  static boolean isSmall(long keys) {
+  public static boolean isSmall(long keys) {
     return keys < 2L * KeyLimits.MAX_KEYS;
   }
 
@@ -49,7 +52,7 @@ final class PaidLoads {
    * @param loaded whether all keys were known once. Otherwise each attempt doubles the known ones
    * @return how many entries a comparison may take now; 0 if none is to start
    */
-  long pay(NamespacePath path, long keys, boolean loaded) {
+  public long pay(NamespacePath path, long keys, boolean loaded) {
     long allowed = Math.max(2 * keys, 3L * KeyLimits.MAX_KEYS);
     if (isSmall(keys)) {
       return allowed;
@@ -63,7 +66,7 @@ final class PaidLoads {
   }
 
   /** Counts a listing that has synced only a window, if a mark would have spared its requests. */
-  void afterWindow(Leadership leadership, Read read, SyncProgress ended) {
+  public void afterWindow(Leadership leadership, Read read, SyncProgress ended) {
     // A caller that pages through new entries loads them anyway.
     if (read.interval() == 0
         || read.loadType() == LoadType.ALWAYS
@@ -96,7 +99,8 @@ final class PaidLoads {
   }
 
   /** The comparison that reads have paid for. */
-  static SyncRequest request(MountPoint mount, NamespacePath path, SyncDepth depth, long entries) {
+  public static SyncRequest request(
+      MountPoint mount, NamespacePath path, SyncDepth depth, long entries) {
     return new SyncRequest(
         mount,
         path,

@@ -1,4 +1,4 @@
-package io.cadastre.server.sync;
+package io.cadastre.server.sync.queue;
 
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.Timer;
@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
 /** The metrics of syncs. A run adds its counts when it ends. Thread-safe. */
-final class SyncMetrics {
+public final class SyncMetrics {
   final Counter marks;
   final Counter retries;
   final AbsentPathCache.Counters absent;
@@ -24,7 +24,7 @@ final class SyncMetrics {
   private final Map<Count, LongConsumer> found = new EnumMap<>(Count.class);
   private final Map<Count, LongConsumer> written = new EnumMap<>(Count.class);
 
-  SyncMetrics(Metrics metrics) {
+  public SyncMetrics(Metrics metrics) {
     marks = metrics.counter(MetricNames.SYNC_MARKS);
     retries = metrics.counter(MetricNames.SYNC_RETRIES);
     absent =

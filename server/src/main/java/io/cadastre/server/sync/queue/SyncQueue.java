@@ -1,4 +1,4 @@
-package io.cadastre.server.sync;
+package io.cadastre.server.sync.queue;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
@@ -37,13 +37,13 @@ import org.slf4j.LoggerFactory;
  * Admits sync requests and runs them on the pools. Callers that want the same thing share a run.
  * Thread-safe; used on the leader.
  */
-final class SyncQueue {
+public final class SyncQueue {
   private static final Logger LOG = LoggerFactory.getLogger(SyncQueue.class);
 
   private final MountedFileSystems stores;
   private final SyncMemory memory;
   private final SyncSettings settings;
-  private final SyncService.Pools pools;
+  private final SyncPools pools;
   private final SyncMetrics metrics;
 
   private final Runnable admission;
@@ -51,7 +51,7 @@ final class SyncQueue {
   private final Map<Long, StoreKind> kinds = new ConcurrentHashMap<>();
 
   /** How directories of a store are best read ahead. */
-  enum StoreKind {
+  public enum StoreKind {
     /** Not at all, because its requests hardly wait. */
     IMMEDIATE,
     /** Many in one flat listing. */
@@ -67,11 +67,11 @@ final class SyncQueue {
     }
   }
 
-  SyncQueue(
+  public SyncQueue(
       MountedFileSystems stores,
       SyncMemory memory,
       SyncSettings settings,
-      SyncService.Pools pools,
+      SyncPools pools,
       SyncMetrics metrics,
       Runnable admission) {
 
@@ -87,19 +87,19 @@ final class SyncQueue {
   /**
    * @throws MetadataException while writes are refused
    */
-  void admit() {
+  public void admit() {
     admission.run();
   }
 
   /** Runs a request as soon as a thread is available for it. */
-  CompletableFuture<SyncProgress> submit(
+  public CompletableFuture<SyncProgress> submit(
       Leadership leadership, User user, SyncRequest request, SyncProgress progress) {
     SyncPool pool = request.depth() == SyncDepth.ALL ? pools.recursive() : pools.single();
     return new Run(leadership, request, progress, pool, SyncPace.Throttle.NONE).submit(user);
   }
 
   /** Runs a request that mostly waits for its rate limit, on threads of its own. */
-  CompletableFuture<SyncProgress> submitThrottled(
+  public CompletableFuture<SyncProgress> submitThrottled(
       Leadership leadership,
       SyncRequest request,
       SyncProgress progress,
@@ -109,7 +109,7 @@ final class SyncQueue {
   }
 
   /** The outcome of a run that begins after this call, and may serve other callers too. */
-  CompletableFuture<SyncProgress> share(
+  public CompletableFuture<SyncProgress> share(
       Leadership leadership,
       User user,
       SharedRuns.Key key,
@@ -121,12 +121,12 @@ final class SyncQueue {
   }
 
   /** See {@link SharedRuns#keepWaiting}. */
-  Optional<SyncProgress> keepWaiting(SharedRuns.Key key, long untilNanos) {
+  public Optional<SyncProgress> keepWaiting(SharedRuns.Key key, long untilNanos) {
     return shared.keepWaiting(key, untilNanos);
   }
 
   /** The end of a shared run that has begun, and covers this path to this depth. */
-  Optional<CompletableFuture<?>> running(NamespacePath path, SyncDepth depth) {
+  public Optional<CompletableFuture<?>> running(NamespacePath path, SyncDepth depth) {
     return shared.running(key -> key.path().equals(path) && key.depth().compareTo(depth) >= 0);
   }
 
@@ -135,7 +135,7 @@ final class SyncQueue {
    *
    * @return completes normally when the run has ended, however it did
    */
-  Optional<CompletableFuture<?>> submitIfIdle(Leadership leadership, SyncRequest request) {
+  public Optional<CompletableFuture<?>> submitIfIdle(Leadership leadership, SyncRequest request) {
     Run run =
         new Run(leadership, request, new SyncProgress(), pools.single(), SyncPace.Throttle.NONE);
     try {
@@ -170,7 +170,7 @@ final class SyncQueue {
       this.throttle = throttle;
     }
 
-    CompletableFuture<SyncProgress> submit(User user) {
+    public CompletableFuture<SyncProgress> submit(User user) {
       try (AppliedView view = leadership.view()) {
         pool.run(request.mount().mountId(), user, view.mounts().size(), this);
       } catch (RejectedExecutionException e) {
@@ -297,6 +297,7 @@ final class SyncQueue {
               term.observations(),
               term.digests(),
               term.unreported(),
+              term.recentDeletes(),
               new RunState(),
               memory.failpoints());
       request
@@ -322,7 +323,7 @@ final class SyncQueue {
   }
 
   /** What the last run has learned about a mount's store. Unlike opening it, this never blocks. */
-  StoreKind kindOf(MountPoint mount) {
+  public StoreKind kindOf(MountPoint mount) {
     return kinds.getOrDefault(mount.mountId(), StoreKind.IMMEDIATE);
   }
 

@@ -1,4 +1,4 @@
-package io.cadastre.server.sync;
+package io.cadastre.server.sync.service;
 
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
@@ -15,12 +15,20 @@ import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.ReadPaths;
 import io.cadastre.server.sync.freshness.SyncRules;
 import io.cadastre.server.sync.freshness.Verdict;
-import io.cadastre.server.sync.pool.ListingsAhead;
 import io.cadastre.server.sync.pool.StoreWaiters;
 import io.cadastre.server.sync.pool.SyncPace;
-import io.cadastre.server.sync.pool.SyncPool;
+import io.cadastre.server.sync.queue.SyncMemory;
+import io.cadastre.server.sync.queue.SyncMetrics;
+import io.cadastre.server.sync.queue.SyncPools;
+import io.cadastre.server.sync.queue.SyncQueue;
 import io.cadastre.server.sync.run.SyncSettings;
 import io.cadastre.server.sync.run.UnreportedChanges;
+import io.cadastre.server.sync.trigger.AncestorSyncs;
+import io.cadastre.server.sync.trigger.InvalidationRuns;
+import io.cadastre.server.sync.trigger.Loads;
+import io.cadastre.server.sync.trigger.PaidLoads;
+import io.cadastre.server.sync.trigger.ReadAhead;
+import io.cadastre.server.sync.trigger.SampleRuns;
 import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.server.transaction.Leadership;
 import java.util.List;
@@ -43,23 +51,6 @@ public final class SyncService {
   private final SyncSettings settings;
 
   /**
-   * The thread pools of syncs.
-   *
-   * @param single for short runs over one path or directory, which readers wait for
-   * @param recursive for runs over subtrees, which may take hours
-   * @param invalidated for background runs over invalidated paths, which mostly wait for their rate
-   *     limit and must not hold the threads of other runs
-   * @param listings prefetches the pages of listings
-   * @param pace throttles recursive runs
-   */
-  public record Pools(
-      SyncPool single,
-      SyncPool recursive,
-      SyncPool invalidated,
-      ListingsAhead listings,
-      SyncPace pace) {}
-
-  /**
    * @param admission throws a {@link MetadataException} while writes are refused
    */
   public SyncService(
@@ -67,7 +58,7 @@ public final class SyncService {
       MountedFileSystems stores,
       Configuration configuration,
       SyncSettings settings,
-      Pools pools,
+      SyncPools pools,
       Metrics metrics,
       Runnable admission,
       Failpoints failpoints) {
@@ -155,6 +146,11 @@ public final class SyncService {
    */
   public Freshness freshness(Leadership leadership) {
     return memory.freshness(leadership);
+  }
+
+  /** With the marks of this master's term, if it leads. */
+  public Freshness newestFreshness() {
+    return memory.current().map(SyncMemory.Term::freshness).orElseGet(() -> freshness(null));
   }
 
   /** Records that a call has arrived, so that recursive runs yield to callers. */

@@ -1,4 +1,4 @@
-package io.cadastre.server.sync;
+package io.cadastre.server.sync.queue;
 
 import io.cadastre.core.memory.MemoryBound;
 import io.cadastre.core.metrics.MetricNames;
@@ -10,6 +10,7 @@ import io.cadastre.server.sync.freshness.MarkBuffer;
 import io.cadastre.server.sync.freshness.Marks;
 import io.cadastre.server.sync.freshness.SyncRules;
 import io.cadastre.server.sync.run.Observations;
+import io.cadastre.server.sync.run.RecentDeletes;
 import io.cadastre.server.sync.run.SpanDigests;
 import io.cadastre.server.sync.run.UnreportedChanges;
 import io.cadastre.server.transaction.Failpoints;
@@ -19,7 +20,7 @@ import java.util.Optional;
 import java.util.function.ToLongFunction;
 
 /** Holds the in-memory state of syncs for one term. Each new term starts empty. Thread-safe. */
-final class SyncMemory {
+public final class SyncMemory {
   private final int maxAbsentPaths;
   private final SyncMetrics metrics;
   private final Failpoints failpoints;
@@ -29,15 +30,16 @@ final class SyncMemory {
   /**
    * @param buffer the marks that are not journaled yet
    */
-  record Term(
+  public record Term(
       Leadership leadership,
       MarkBuffer buffer,
       Freshness freshness,
       Observations observations,
       SpanDigests digests,
-      UnreportedChanges unreported) {}
+      UnreportedChanges unreported,
+      RecentDeletes recentDeletes) {}
 
-  SyncMemory(
+  public SyncMemory(
       int maxAbsentPaths,
       SyncRules rules,
       DirectoryFacts facts,
@@ -50,19 +52,19 @@ final class SyncMemory {
   }
 
   /** Decides with this term's marks. A null leadership uses only journaled marks. */
-  Freshness freshness(Leadership leadership) {
+  public Freshness freshness(Leadership leadership) {
     return leadership == null ? journaled : of(leadership).freshness();
   }
 
-  SyncRules rules() {
+  public SyncRules rules() {
     return journaled.rules();
   }
 
-  Failpoints failpoints() {
+  public Failpoints failpoints() {
     return failpoints;
   }
 
-  Term of(Leadership leadership) {
+  public Term of(Leadership leadership) {
     Term current = term;
     return current != null && current.leadership() == leadership ? current : begin(leadership);
   }
@@ -80,13 +82,14 @@ final class SyncMemory {
               freshness,
               new Observations(),
               new SpanDigests(),
-              new UnreportedChanges());
+              new UnreportedChanges(),
+              new RecentDeletes());
     }
     return term;
   }
 
   /** Registers the gauges of the current term's structures. */
-  void publish(Metrics registry) {
+  public void publish(Metrics registry) {
     Map<MemoryBound, ToLongFunction<Term>> sizes =
         Map.of(
             MemoryBound.SYNC_MARKS, own -> own.buffer().bytes(),
@@ -104,7 +107,7 @@ final class SyncMemory {
   }
 
   /** Empty on a follower. */
-  Optional<Term> current() {
+  public Optional<Term> current() {
     return Optional.ofNullable(term).filter(last -> !last.leadership().isClosed());
   }
 }

@@ -1,4 +1,4 @@
-package io.cadastre.server.sync;
+package io.cadastre.server.sync.trigger;
 
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
@@ -6,6 +6,8 @@ import io.cadastre.server.sync.freshness.Demand;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.freshness.Window;
 import io.cadastre.server.sync.pool.SyncPace;
+import io.cadastre.server.sync.queue.SyncQueue;
+import io.cadastre.server.sync.queue.SyncRequest;
 import io.cadastre.server.sync.run.SyncContext.How;
 import io.cadastre.server.sync.run.SyncProgress;
 import io.cadastre.server.transaction.Leadership;
@@ -31,7 +33,7 @@ public final class SampleRuns {
     }
   }
 
-  SampleRuns(SyncQueue queue) {
+  public SampleRuns(SyncQueue queue) {
     this.queue = queue;
   }
 

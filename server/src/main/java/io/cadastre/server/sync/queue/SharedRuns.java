@@ -1,4 +1,4 @@
-package io.cadastre.server.sync;
+package io.cadastre.server.sync.queue;
 
 import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.path.NamespacePath;
@@ -17,7 +17,7 @@ import java.util.function.Predicate;
  * requests before the call. So the callers that arrive during a run wait for the next one, which
  * starts when this one ends. Thread-safe.
  */
-final class SharedRuns {
+public final class SharedRuns {
   /**
    * What is compared.
    *
@@ -25,7 +25,7 @@ final class SharedRuns {
    * @param options those that decide which directories are fresh enough; null to compare only
    *     permissions
    */
-  record Key(
+  public record Key(
       long mountId,
       NamespacePath path,
       SyncDepth depth,
@@ -33,7 +33,8 @@ final class SharedRuns {
       SyncOptions options,
       Window window,
       long maxEntries) {
-    Key(long mountId, NamespacePath path, SyncDepth depth, boolean refresh, SyncOptions options) {
+    public Key(
+        long mountId, NamespacePath path, SyncDepth depth, boolean refresh, SyncOptions options) {
       this(mountId, path, depth, refresh, options, Window.WHOLE, Long.MAX_VALUE);
     }
   }
@@ -42,7 +43,7 @@ final class SharedRuns {
    * When a caller began, in cluster time, and when it stops waiting, by {@link System#nanoTime}. A
    * shared run has the latest of each.
    */
-  record Wait(long sinceMillis, long untilNanos) {
+  public record Wait(long sinceMillis, long untilNanos) {
     private Wait and(Wait other) {
       return new Wait(
           Math.max(sinceMillis, other.sinceMillis),

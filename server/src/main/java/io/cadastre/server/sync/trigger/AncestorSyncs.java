@@ -1,4 +1,4 @@
-package io.cadastre.server.sync;
+package io.cadastre.server.sync.trigger;
 
 import io.cadastre.core.api.proto.ComparedDirectory;
 import io.cadastre.core.api.proto.SyncOptions;
@@ -23,6 +23,10 @@ import io.cadastre.server.sync.freshness.Read;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.freshness.SyncRules;
 import io.cadastre.server.sync.freshness.Verdict;
+import io.cadastre.server.sync.queue.SharedRuns;
+import io.cadastre.server.sync.queue.SyncMemory;
+import io.cadastre.server.sync.queue.SyncQueue;
+import io.cadastre.server.sync.queue.SyncRequest;
 import io.cadastre.server.sync.run.SyncContext.How;
 import io.cadastre.server.sync.run.SyncMode;
 import io.cadastre.server.sync.run.SyncProgress;
@@ -45,7 +49,7 @@ public final class AncestorSyncs {
   private final SyncRules rules;
   private final Predicate<MountPoint> storeHasOwners;
 
-  AncestorSyncs(MountedFileSystems stores, SyncQueue queue, SyncMemory memory) {
+  public AncestorSyncs(MountedFileSystems stores, SyncQueue queue, SyncMemory memory) {
     this.queue = queue;
     this.memory = memory;
     this.rules = memory.rules();
@@ -66,7 +70,7 @@ public final class AncestorSyncs {
    *
    * @param leadership null on a follower
    */
-  List<Ancestor> ofRead(
+  public List<Ancestor> ofRead(
       Leadership leadership, User user, AppliedView view, Verdict verdict, Query query, long now) {
     // Only a superuser has the share of an operator.
     if (user.operator() || verdict.state() == null) {
@@ -87,7 +91,7 @@ public final class AncestorSyncs {
    * The due directories above a path, and the path itself. A caller's interval can only shorten the
    * configured one, or the caller could keep a permission that the store has revoked.
    */
-  List<Ancestor> ofChange(Leadership leadership, NamespacePath path, SyncOptions given) {
+  public List<Ancestor> ofChange(Leadership leadership, NamespacePath path, SyncOptions given) {
     try (AppliedView view = leadership.view()) {
       Optional<MountResolution> mount = view.mounts().resolve(path);
       if (mount.isEmpty()) {
@@ -103,7 +107,8 @@ public final class AncestorSyncs {
   }
 
   /** The nearest ancestor of a path whose parent is missing, if that ancestor is due. */
-  List<Ancestor> ofMissingParent(Leadership leadership, NamespacePath path, SyncOptions given) {
+  public List<Ancestor> ofMissingParent(
+      Leadership leadership, NamespacePath path, SyncOptions given) {
     int nearest;
     try (AppliedView view = leadership.view()) {
       nearest = directories(view, path).size() - 1;
@@ -141,7 +146,7 @@ public final class AncestorSyncs {
   }
 
   /** Starts or joins one run for each directory. They run concurrently. */
-  CompletableFuture<List<SyncProgress>> compare(
+  public CompletableFuture<List<SyncProgress>> compare(
       Leadership leadership, User user, List<Ancestor> due, SharedRuns.Wait wait) {
     List<CompletableFuture<SyncProgress>> all =
         due.stream()

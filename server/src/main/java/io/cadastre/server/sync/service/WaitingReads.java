@@ -1,4 +1,4 @@
-package io.cadastre.server.sync;
+package io.cadastre.server.sync.service;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;

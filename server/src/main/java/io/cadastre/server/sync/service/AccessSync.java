@@ -1,4 +1,4 @@
-package io.cadastre.server.sync;
+package io.cadastre.server.sync.service;
 
 import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.error.ErrorCode;
@@ -18,9 +18,16 @@ import io.cadastre.server.sync.freshness.Window;
 import io.cadastre.server.sync.pool.InTurn;
 import io.cadastre.server.sync.pool.MountAnswers;
 import io.cadastre.server.sync.pool.StoreWaiters;
+import io.cadastre.server.sync.queue.SharedRuns;
+import io.cadastre.server.sync.queue.SyncMemory;
+import io.cadastre.server.sync.queue.SyncQueue;
+import io.cadastre.server.sync.queue.SyncRequest;
 import io.cadastre.server.sync.run.SyncContext.How;
 import io.cadastre.server.sync.run.SyncMode;
 import io.cadastre.server.sync.run.SyncProgress;
+import io.cadastre.server.sync.trigger.AncestorSyncs;
+import io.cadastre.server.sync.trigger.PaidLoads;
+import io.cadastre.server.sync.trigger.ReadAhead;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.MetadataExceptions;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.cadastre.server.sync;
+package io.cadastre.server.sync.service;
 
 import io.cadastre.core.api.KeyLimits;
 import io.cadastre.core.api.proto.SyncOptions;
@@ -14,8 +14,10 @@ import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.keys.KeyAccess;
 import io.cadastre.server.sync.keys.KeyFreshness;
 import io.cadastre.server.sync.keys.KeyWalk;
+import io.cadastre.server.sync.queue.SyncQueue;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncProgress;
+import io.cadastre.server.sync.trigger.PaidLoads;
 import io.cadastre.server.transaction.Leadership;
 import java.util.List;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package io.cadastre.server.sync;
+package io.cadastre.server.sync.trigger;
 
 import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.error.ErrorCode;
@@ -13,6 +13,9 @@ import io.cadastre.server.sync.freshness.Demand;
 import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.pool.InTurn;
+import io.cadastre.server.sync.queue.SyncMemory;
+import io.cadastre.server.sync.queue.SyncQueue;
+import io.cadastre.server.sync.queue.SyncRequest;
 import io.cadastre.server.sync.run.Count;
 import io.cadastre.server.sync.run.DifferenceListener;
 import io.cadastre.server.sync.run.SyncContext.How;
@@ -34,7 +37,7 @@ public final class Loads {
   private final SyncMemory memory;
   private final SyncSettings settings;
 
-  Loads(SyncQueue queue, SyncMemory memory, SyncSettings settings) {
+  public Loads(SyncQueue queue, SyncMemory memory, SyncSettings settings) {
     this.queue = queue;
     this.memory = memory;
     this.settings = settings;

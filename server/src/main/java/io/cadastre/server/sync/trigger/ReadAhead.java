@@ -1,4 +1,4 @@
-package io.cadastre.server.sync;
+package io.cadastre.server.sync.trigger;
 
 import com.codahale.metrics.Counter;
 import com.github.benmanes.caffeine.cache.Cache;
@@ -17,6 +17,9 @@ import io.cadastre.server.sync.freshness.Read;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.plan.NextSiblings;
 import io.cadastre.server.sync.plan.Walk;
+import io.cadastre.server.sync.queue.SharedRuns;
+import io.cadastre.server.sync.queue.SyncQueue;
+import io.cadastre.server.sync.queue.SyncRequest;
 import io.cadastre.server.sync.run.SyncContext.How;
 import io.cadastre.server.sync.run.SyncMode;
 import io.cadastre.server.transaction.Leadership;
@@ -30,7 +33,7 @@ import java.util.concurrent.CompletableFuture;
  * of a table. It only writes marks earlier: whether a read is fresh is decided as always. So it
  * needs a positive sync interval. Thread-safe; used on the leader.
  */
-final class ReadAhead {
+public final class ReadAhead {
   private static final int MAX_WALKS = 256;
 
   /** After this many unknown names, their directory is listed, for at most as many pages. */
@@ -56,14 +59,14 @@ final class ReadAhead {
   }
 
   /** What a caller has already waited for. */
-  enum Waited {
+  public enum Waited {
     NOTHING,
     PARENT,
     BATCH
   }
 
   /** A caller's listing of one directory, with or without its subtree. */
-  record Listing(
+  public record Listing(
       Leadership leadership,
       Freshness freshness,
       AppliedView view,
@@ -90,7 +93,7 @@ final class ReadAhead {
   /**
    * @param maxBatches how many requests may be ahead of the callers in one directory; 0 for none
    */
-  ReadAhead(SyncQueue queue, int maxBatches, Metrics metrics) {
+  public ReadAhead(SyncQueue queue, int maxBatches, Metrics metrics) {
     this.queue = queue;
     this.maxBatches = maxBatches;
     this.started = metrics.counter(MetricNames.SYNC_READ_AHEAD_DIRECTORIES);
@@ -111,7 +114,7 @@ final class ReadAhead {
    * @return the end of the batch that is reading the caller's directory, if it needs one. The
    *     caller must then ask for its verdict again
    */
-  Optional<CompletableFuture<?>> listed(Listing listing, boolean fresh, Waited earlier) {
+  public Optional<CompletableFuture<?>> listed(Listing listing, boolean fresh, Waited earlier) {
     Read read = listing.read();
     if (maxBatches == 0 || !concerns(read)) {
       return Optional.empty();

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executors;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -110,23 +109,26 @@ record ChangeChecks(S3Bucket bucket, ObjectLookup lookup, RequestThreads threads
 
   /**
    * Starts to look up the markers of the directories above these paths. The result creates the
-   * missing ones concurrently, so that each directory stays when its last entry goes, and returns
-   * whether any was missing. Nobody sees such a marker: if that fails, nothing has changed.
+   * missing ones, so that each directory stays when its last entry goes. Nobody sees such a marker:
+   * if that fails, nothing has changed.
    */
-  BooleanSupplier keepParents(Collection<String> paths, StoreDeadline deadline) {
+  Runnable keepParents(Collection<String> paths, StoreDeadline deadline) {
+    Supplier<List<String>> missing = missingMarkers(paths, deadline);
+    return () -> createMarkers(missing.get(), deadline);
+  }
+
+  /** The first half of {@link #keepParents}. */
+  Supplier<List<String>> missingMarkers(Collection<String> paths, StoreDeadline deadline) {
     List<Supplier<Optional<String>>> missing =
         parents(paths).stream()
             .map(bucket::directoryKey)
             .map(key -> start(() -> Optional.of(key).filter(it -> isMissing(it, deadline))))
             .toList();
-    return () -> {
-      List<String> keys = missing.stream().flatMap(key -> key.get().stream()).toList();
-      createMarkers(keys, deadline);
-      return !keys.isEmpty();
-    };
+    return () -> missing.stream().flatMap(key -> key.get().stream()).toList();
   }
 
-  private void createMarkers(List<String> keys, StoreDeadline deadline) {
+  /** Sends several requests concurrently. */
+  void createMarkers(List<String> keys, StoreDeadline deadline) {
     if (keys.size() <= 1) {
       keys.forEach(key -> createMarker(key, deadline));
       return;
@@ -187,7 +189,7 @@ record ChangeChecks(S3Bucket bucket, ObjectLookup lookup, RequestThreads threads
     Supplier<Found> old = start(() -> lookup.find(destination, deadline));
     // The source proves that its own ancestors exist, and the destination keeps its own.
     Runnable newParent = UfsPath.isPrefix(to, from) ? () -> {} : requireDirectory(to, deadline);
-    BooleanSupplier oldParent =
+    Runnable oldParent =
         keepParents(UfsPath.isPrefix(from, to) ? List.of() : List.of(source), deadline);
     Found found = findSource.get();
     bucket.directories().checkName(destination, deadline);
@@ -196,7 +198,7 @@ record ChangeChecks(S3Bucket bucket, ObjectLookup lookup, RequestThreads threads
     } else {
       checkReplaced(found, old.get(), replaced, deadline);
     }
-    return new Rename(found, old.get().file(), oldParent::getAsBoolean);
+    return new Rename(found, old.get().file(), oldParent);
   }
 
   private void checkReplaced(Found source, Found old, String replaced, StoreDeadline deadline) {

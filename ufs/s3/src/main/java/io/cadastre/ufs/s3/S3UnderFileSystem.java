@@ -23,7 +23,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -164,7 +163,7 @@ final class S3UnderFileSystem extends ObjectUnderFileSystem {
   @Override
   public void delete(String path, String expectedFingerprint, StoreDeadline deadline) {
     checks.refuseRoot(path, "delete");
-    Runnable keepParent = checks.keepParents(List.of(path), deadline)::getAsBoolean;
+    Runnable keepParent = checks.keepParents(List.of(path), deadline);
     Found found = checks.findPresent(path, deadline);
     if (found.directory()) {
       if (!checks.isEmpty(path, deadline)) {
@@ -187,9 +186,10 @@ final class S3UnderFileSystem extends ObjectUnderFileSystem {
   @Override
   public void deleteFiles(Map<String, String> fingerprints, StoreDeadline deadline) {
     fingerprints.keySet().forEach(path -> checks.refuseRoot(path, "delete"));
-    BooleanSupplier keepParents = checks.keepParents(fingerprints.keySet(), deadline);
+    Supplier<List<String>> missing = checks.missingMarkers(fingerprints.keySet(), deadline);
     List<ObjectStatus> files = compare(fingerprints, deadline);
-    if (!files.isEmpty() && keepParents.getAsBoolean()) {
+    if (!files.isEmpty() && !missing.get().isEmpty()) {
+      checks.createMarkers(missing.get(), deadline);
       // The markers have taken time, and a store may ignore the conditions of the delete.
       files = compare(fingerprints, deadline);
     }
@@ -360,7 +360,7 @@ final class S3UnderFileSystem extends ObjectUnderFileSystem {
     if (!step.position().isEmpty()) {
       return deleter.deleteAll(range, range.firstPage(deadline), Optional.empty());
     }
-    Runnable keepParent = checks.keepParents(List.of(path), deadline)::getAsBoolean;
+    Runnable keepParent = checks.keepParents(List.of(path), deadline);
     Supplier<Optional<ObjectStatus>> hidden =
         checks.start(() -> lookup.object(bucket.keyOf(path), deadline));
     ObjectRange.Page page = range.firstPage(deadline);

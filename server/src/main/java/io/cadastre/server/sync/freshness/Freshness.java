@@ -238,7 +238,7 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
         switch (read.loadType()) {
           case NEVER -> false;
           case ALWAYS -> !known;
-            // Without an interval, nothing shows that the parent's listing is recent enough.
+          // Without an interval, nothing shows that the parent's listing is recent enough.
           default -> read.exists() ? !known && !covering.exists() : read.interval() < 0;
         };
     if (loads

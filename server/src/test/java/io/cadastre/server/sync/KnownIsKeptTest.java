@@ -129,6 +129,17 @@ class KnownIsKeptTest {
   }
 
   @Test
+  void aListingThatFailsAfterANewFileLeavesNoMixOfOldAndNew() {
+    sync.store.remove("big/f00000");
+    sync.store.write("big/a", 1);
+    sync.store.faults().on(StoreOperation.PAGE).at("big").page(1).fail(Kind.UNAVAILABLE);
+    assertThat(sync.load("/m", ALL_AGAIN).getCreated()).isEqualTo(1);
+    sync.store.faults().clear();
+
+    assertThat(sync.names("/m/big", ReadOptions.DEFAULT)).contains("a").doesNotContain("f00000");
+  }
+
+  @Test
   void aListingThatFailsHalfWayDeletesNothing() {
     sync.store.remove("big/f00000");
     sync.store.remove("small/x");

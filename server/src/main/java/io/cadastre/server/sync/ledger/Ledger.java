@@ -52,6 +52,7 @@ public final class Ledger implements AutoCloseable {
   private final SyncContext context;
   private final SyncTarget target;
   private final DeleteCollector deletes;
+  private final UnfinishedListings unfinished;
   private final MemoryPool.Account memory;
 
   /** Whether apply has recorded the changes of this mount's keys since the run began. */
@@ -86,6 +87,7 @@ public final class Ledger implements AutoCloseable {
     this.memory = context.settings().runMemory().openFair();
     this.maxIds = Math.min(MAX_IDS, context.settings().deletesInMemory() / 2);
     this.deletes = new DeleteCollector(context, target);
+    this.unfinished = new UnfinishedListings(context);
     this.recordsSkipped = SkippedEntries.areRecorded(view);
     this.marksKeys = KeyLeases.areChangesRecorded(view, target.mount());
   }
@@ -105,6 +107,11 @@ public final class Ledger implements AutoCloseable {
   public void relyOn(long millis) {
     context.progress().add(Count.SKIPPED);
     oldestSkipped.accumulateAndGet(millis, Math::min);
+  }
+
+  /** A listing that is not a window has found a new or changed entry in this directory. */
+  public void changing(long directoryId) {
+    unfinished.changing(directoryId);
   }
 
   /** Holds a removal until the run's listings have ended. */
@@ -196,8 +203,21 @@ public final class Ledger implements AutoCloseable {
           directory.skipped.setDirectoryId(directory.id).setStateIndex(directory.index).build());
     }
     if (!directory.incomplete) {
-      whenApplied(directory.holdsDeletes, () -> markListing(directory));
+      whenApplied(directory.holdsDeletes, () -> finish(directory));
+    } else if (!directory.partial) {
+      unfinished.finished(directory.id);
     }
+  }
+
+  private void finish(Listed directory) {
+    if (!directory.holdsDeletes || !dropsDeletes()) {
+      unfinished.finished(directory.id);
+    }
+    markListing(directory);
+  }
+
+  private boolean dropsDeletes() {
+    return !trusted || context.progress().isCancelled();
   }
 
   /** A window must not replace the count of a whole listing. */
@@ -254,7 +274,7 @@ public final class Ledger implements AutoCloseable {
               "The store was unmounted or replaced during the sync; sync the path again");
     }
     // The run's other threads have ended.
-    if (!trusted || context.progress().isCancelled()) {
+    if (dropsDeletes()) {
       deletes.drop(delete -> true);
     } else {
       dropKept();
@@ -371,6 +391,7 @@ public final class Ledger implements AutoCloseable {
 
   @Override
   public void close() {
+    unfinished.outdate(target.path(), dropsDeletes());
     memory.close();
     context.unsettled().releaseMemory();
     deletes.close();

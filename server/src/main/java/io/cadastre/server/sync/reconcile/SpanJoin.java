@@ -72,6 +72,7 @@ final class SpanJoin {
   private int lookups;
   private long files;
   private boolean repeat;
+  private boolean changes;
 
   /** The joined names, less the files that are equal on both sides until one of them changes. */
   private int unequal;
@@ -135,6 +136,10 @@ final class SpanJoin {
         return;
       }
       join(view, entries);
+    } finally {
+      if (changes && !directory.created() && source() != Pending.Source.LOOKUP) {
+        ledger.changing(directory.id());
+      }
     }
   }
 
@@ -387,6 +392,7 @@ final class SpanJoin {
       } else if (replacedAtEdge) {
         ledger.replaces(InodeRow.id(row));
       }
+      changes |= !decision.get().removes();
       // If the row has changed since the request, the writer decides again.
       writer.accept(
           new Pending(target, directory.id(), decision.get(), span.page().index(), source()));

@@ -29,7 +29,7 @@ class PartsTest {
     simulation.close();
   }
 
-  @SeededTest({1, 2, 3, 4})
+  @SeededTest({3, 19, 21, 113})
   void partialReadsAddUpAndClosedBytesStayClosed(long seed) throws IOException {
     Job job =
         new Job(seed, SimulationProcess.DEFAULT_OPERATIONS, PlantedBug.NONE, Kind.PARTS, false);

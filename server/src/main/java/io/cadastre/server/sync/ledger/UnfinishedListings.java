@@ -1,0 +1,87 @@
+package io.cadastre.server.sync.ledger;
+
+import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.path.NamespacePath;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.server.effects.EvidenceRule;
+import io.cadastre.server.sync.run.SyncContext;
+import io.cadastre.server.sync.run.SyncMode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The listed directories that a run has begun to change, and has not compared to their end. If the
+ * run fails or stops there, their rows mix two states of the store, so their older marks must not
+ * stay valid. Thread-safe.
+ */
+final class UnfinishedListings {
+  private static final Logger LOG = LoggerFactory.getLogger(UnfinishedListings.class);
+
+  /** Beyond this many, a run that fails outdates its whole subtree. */
+  private static final int MAX_DIRECTORIES = 1_000;
+
+  private final SyncContext context;
+  private final Set<Long> ids = ConcurrentHashMap.newKeySet();
+  private volatile boolean overflowed;
+
+  UnfinishedListings(SyncContext context) {
+    this.context = context;
+  }
+
+  void changing(long directoryId) {
+    if (context.mode() != SyncMode.COMPARE || ids.contains(directoryId)) {
+      return;
+    }
+    try (AppliedView view = context.leadership().view()) {
+      if (!context.marks().isListed(view, directoryId)) {
+        return;
+      }
+    }
+    if (ids.size() < MAX_DIRECTORIES) {
+      ids.add(directoryId);
+    } else {
+      overflowed = true;
+    }
+  }
+
+  void finished(long directoryId) {
+    ids.remove(directoryId);
+  }
+
+  /**
+   * Journals the evidence against the remaining directories.
+   *
+   * @param failed whether the run has dropped its deletes
+   */
+  void outdate(NamespacePath top, boolean failed) {
+    boolean all = overflowed && failed;
+    if ((ids.isEmpty() && !all) || context.leadership().isClosed()) {
+      return;
+    }
+    try {
+      List<JournalRecord> records = new ArrayList<>();
+      try (AppliedView view = context.leadership().view()) {
+        ids.forEach(id -> records.addAll(EvidenceRule.outdatedListing(view, id)));
+        context
+            .directory(view, top)
+            .filter(found -> all)
+            .ifPresent(
+                found ->
+                    records.addAll(
+                        EvidenceRule.outdatedSubtree(
+                            view, found.id(), context.run().beginIndex())));
+      }
+      if (!records.isEmpty()) {
+        context.leadership().appendBlocking(records).join();
+      }
+    } catch (CompletionException | MetadataException e) {
+      LOG.warn("Cannot record that a sync of {} has stopped halfway: {}", top, e.getMessage());
+    }
+  }
+}

@@ -11,6 +11,7 @@ import io.cadastre.ufs.objects.ObjectStatus;
 import io.cadastre.ufs.objects.ObjectStore;
 import io.cadastre.ufs.s3.RequestMeter.Attempts;
 import io.cadastre.ufs.s3.request.DirectHeads;
+import io.cadastre.ufs.spi.RequestCause;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StoreRequests;
 import io.cadastre.ufs.spi.UfsException;
@@ -571,6 +572,10 @@ public final class S3Bucket implements ObjectStore, AutoCloseable {
   private AwsRequestOverrideConfiguration limits(StoreDeadline deadline, Attempts attempts) {
     Duration left = Duration.ofMillis(Math.max(1, deadline.remainingMillis()));
     AwsRequestOverrideConfiguration.Builder limits = AwsRequestOverrideConfiguration.builder();
+    if (deadline.cause() == RequestCause.PROBE) {
+      // Each mount has its own pool, so every voter would keep an idle socket for each mount.
+      limits.putHeader("Connection", "close");
+    }
     if (!deadline.retries()) {
       limits.addPlugin(
           client ->

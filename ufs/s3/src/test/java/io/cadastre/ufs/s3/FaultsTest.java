@@ -3,6 +3,7 @@ package io.cadastre.ufs.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpServer;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.ufs.spi.RequestCause;
 import io.cadastre.ufs.spi.StoreDeadline;
@@ -17,6 +18,9 @@ import io.cadastre.ufs.spi.UnderFileSystem;
 import io.cadastre.ufs.spi.UnderFileSystems;
 import io.cadastre.ufs.testing.HttpFaultProxy;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -99,6 +103,38 @@ class FaultsTest {
 
     assertThat(answer).isInstanceOf(StoreLookup.Unknown.class);
     assertThat(sent).singleElement().asString().containsPattern("max-keys=1\\b");
+  }
+
+  @Test
+  void aProbeLeavesNoConnectionOpen() throws IOException {
+    List<Integer> ports = new CopyOnWriteArrayList<>();
+    byte[] empty =
+        "<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>"
+            .getBytes(StandardCharsets.UTF_8);
+    HttpServer bucket = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    bucket.createContext(
+        "/",
+        exchange -> {
+          ports.add(exchange.getRemoteAddress().getPort());
+          // A proxy may remove the header, so the signature must not cover it.
+          boolean signed =
+              exchange.getRequestHeaders().getFirst("Authorization").contains("connection");
+          exchange.sendResponseHeaders(signed ? 403 : 200, empty.length);
+          exchange.getResponseBody().write(empty);
+          exchange.close();
+        });
+    bucket.start();
+    URI endpoint = URI.create("http://127.0.0.1:" + bucket.getAddress().getPort());
+    try (UnderFileSystem probed = S3Server.open("root", S3Server.options(endpoint))) {
+      for (RequestCause cause : List.of(RequestCause.READ, RequestCause.PROBE, RequestCause.READ)) {
+        probed.status("", soon().withCause(cause)).orThrow();
+      }
+    } finally {
+      bucket.stop(0);
+    }
+
+    assertThat(ports).hasSize(3);
+    assertThat(ports.get(1)).isEqualTo(ports.get(0)).isNotEqualTo(ports.get(2));
   }
 
   @Test

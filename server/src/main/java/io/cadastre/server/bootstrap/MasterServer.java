@@ -491,7 +491,8 @@ public final class MasterServer implements AutoCloseable {
                 status,
                 journal,
                 checks,
-                new MemberChanges(role, journal, others, hosts, storage.groupId(), dialer),
+                new MemberChanges(
+                    role, journal, others, hosts, storage.groupId(), dialer, fitness::isStuck),
                 new TimeRepair(role, journal),
                 backups.backup(),
                 executors.admin,

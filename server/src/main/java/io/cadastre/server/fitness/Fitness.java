@@ -271,6 +271,14 @@ public final class Fitness implements FitnessLink, AutoCloseable {
     return ownProblems().stream().anyMatch(problem -> Rules.stopsMaster(problem.check()));
   }
 
+  /** Whether the other voter with this name has reported such a problem. */
+  public boolean isStuck(String name) {
+    return watchdog.verdict().others().stream()
+        .filter(other -> other.name().equals(name))
+        .flatMap(other -> rules.problems(other).stream())
+        .anyMatch(problem -> Rules.stopsMaster(problem.check()));
+  }
+
   /** See {@link Rules#needsRestart}. */
   public boolean needsRestart() {
     return watchdog.verdict().needsRestart();

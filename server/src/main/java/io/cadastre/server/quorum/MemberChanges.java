@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -40,6 +41,10 @@ public final class MemberChanges {
   private final MemberInfos others;
   private final JoinValidator joinValidator;
   private final MasterHosts hosts;
+
+  /** By a member's name. While nothing is written, the log does not show that a member hangs. */
+  private final Predicate<String> isStuck;
+
   private final StagedChange staged = new StagedChange();
 
   public MemberChanges(
@@ -48,7 +53,9 @@ public final class MemberChanges {
       MemberInfos others,
       MasterHosts hosts,
       String groupId,
-      Dialer dialer) {
+      Dialer dialer,
+      Predicate<String> isStuck) {
+    this.isStuck = isStuck;
     this.leaderships = leaderships;
     this.journal = journal;
     this.others = others;
@@ -257,6 +264,7 @@ public final class MemberChanges {
         .filter(info -> ids.contains(info.member().raftId()))
         .filter(info -> isSelf(info.member()) || info.lastContactMillis() <= HEARD_MILLIS)
         .filter(info -> info.condition() == MemberCondition.HEALTHY)
+        .filter(info -> !isStuck.test(info.member().name()))
         .sorted(Comparator.comparingLong(JournalMember.MemberInfo::matchIndex).reversed())
         .map(info -> info.member().name())
         .toList();

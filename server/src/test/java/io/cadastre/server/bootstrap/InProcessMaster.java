@@ -244,6 +244,11 @@ public final class InProcessMaster {
     lifecycle.current().journal().engine().addListener((changes, stateIndex) -> end.join());
   }
 
+  /** Blocks the applier now, and not at its next entry. */
+  public void stallWhileIdleUntil(CompletableFuture<Void> end) {
+    lifecycle.current().journal().engine().afterAll(end::join);
+  }
+
   /** Sync marks that it has not journaled yet. */
   public int marksWaiting() {
     return MasterInside.marksWaiting(lifecycle.current());

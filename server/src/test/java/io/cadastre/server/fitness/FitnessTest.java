@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.cadastre.client.DirectoryOptions;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MountOptions;
+import io.cadastre.core.api.proto.ChangeMembersRequest;
 import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.server.bootstrap.PlantedBug;
 import io.cadastre.server.testing.MasterCluster;
@@ -64,6 +65,35 @@ class FitnessTest {
       }
       await().until(() -> cluster.master(hung).health().live() && codes(cluster, hung).isEmpty());
       cluster.assertEqualStates();
+    }
+  }
+
+  @Test
+  void anIdleFollowerThatHangsDoesNotCountWhenAnotherIsRemoved() {
+    CompletableFuture<Void> end = new CompletableFuture<>();
+    try (MasterCluster cluster = cluster();
+        MetadataClient client = cluster.client()) {
+      int leader = cluster.leader();
+      await()
+          .until(
+              () ->
+                  IntStream.range(0, MasterCluster.SIZE)
+                      .allMatch(i -> cluster.master(i).health().ready()));
+      cluster.master((leader + 1) % MasterCluster.SIZE).stallWhileIdleUntil(end);
+      ChangeMembersRequest remove =
+          ChangeMembersRequest.newBuilder()
+              .setRemove(MasterCluster.name((leader + 2) % MasterCluster.SIZE))
+              .setPreview(true)
+              .build();
+      try {
+        await()
+            .untilAsserted(
+                () ->
+                    assertThatThrownBy(() -> client.admin().changeMembers(remove))
+                        .hasMessageContaining("no leader could be elected"));
+      } finally {
+        end.complete(null);
+      }
     }
   }
 

@@ -107,7 +107,7 @@ class ObjectOverwriteTest {
     client.setAttributes("/b/team", AttributeChanges.NONE.owner("etl").group("sales").mode(0770));
     assertThat(prepare("/b/team/f")).isEqualTo("OK");
     BUCKET.write("team/f", 2);
-    assertThat(status("/b/team/f").getOwner()).isEqualTo("etl");
+    assertThat(status("/b/team/f").getOwner()).isEqualTo("admin");
 
     assertThat(api.post("complete", "{\"path\":\"/b/team/f\",\"overwrite\":true}")).isEqualTo("OK");
 

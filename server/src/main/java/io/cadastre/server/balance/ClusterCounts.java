@@ -63,7 +63,8 @@ public final class ClusterCounts {
 
   private CompletableFuture<Balances> begin(CompletableFuture<Balances> queued) {
     synchronized (this) {
-      running = queued;
+      // Without its result, which holds every period of every mount.
+      running = queued.handle((sum, failure) -> null);
       next = null;
     }
     MemberCounts local = own.report();

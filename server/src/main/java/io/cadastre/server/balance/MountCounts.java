@@ -1,6 +1,8 @@
 package io.cadastre.server.balance;
 
 import com.codahale.metrics.Counter;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.cadastre.core.api.proto.MemberCounts;
 import io.cadastre.core.api.proto.MountRequests;
 import io.cadastre.core.metrics.MetricNames;
@@ -31,7 +33,21 @@ public final class MountCounts {
   private final Map<RequestCause, Count> sent = new EnumMap<>(RequestCause.class);
 
   // Guarded by this.
-  private final Deque<MemberCounts.Period> ended = new ArrayDeque<>();
+  private final Deque<Ended> ended = new ArrayDeque<>();
+
+  /**
+   * A period in its serialized form, which is much smaller than the message. Probes give even an
+   * idle mount counts in half of its periods.
+   */
+  private record Ended(long startMillis, ByteString period) {
+    MemberCounts.Period parse() {
+      try {
+        return MemberCounts.Period.parseFrom(period);
+      } catch (InvalidProtocolBufferException e) {
+        throw new IllegalStateException(e);
+      }
+    }
+  }
 
   /** The metric cannot replace the adder, because mounts share a series when there are too many. */
   private static final class Count {
@@ -97,8 +113,9 @@ public final class MountCounts {
 
   /** Ends the running period, and forgets those that began before the window. */
   synchronized void endPeriod(long startMillis, long windowStartMillis) {
-    period(startMillis, true).ifPresent(ended::add);
-    ended.removeIf(period -> period.getStartMillis() < windowStartMillis);
+    period(startMillis, true)
+        .ifPresent(period -> ended.add(new Ended(startMillis, period.toByteString())));
+    ended.removeIf(period -> period.startMillis() < windowStartMillis);
   }
 
   synchronized MemberCounts.Mount.Builder report(long periodStartMillis) {
@@ -106,7 +123,7 @@ public final class MountCounts {
         MemberCounts.Mount.newBuilder()
             .setMountId(mount.mountId())
             .setSinceMillis(sinceMillis)
-            .addAllPeriods(ended);
+            .addAllPeriods(ended.stream().map(Ended::parse).toList());
     period(periodStartMillis, false).ifPresent(report::addPeriods);
     return report;
   }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What Bob's calls can do to the files of a bucket's directory that he may write. */
+/** What Bob's calls can do to the files of a writable directory in a bucket. */
 class S3CommitRightsTest extends AbstractMountedBucketTest {
   private static final String FILE = "/m/s/f";
   private static final List<String> BATCH = List.of(FILE);
@@ -60,7 +60,7 @@ class S3CommitRightsTest extends AbstractMountedBucketTest {
     "0644, true,  true,  bob 666",
     "0600, true,  true,  alice 600",
   })
-  void onlyANewObjectUnderHisLeaseGetsHisModeAndOnlyIfHeCouldReadTheOldOne(
+  void aCommitTakesOverOnlyANewObjectUnderItsLeaseThatReplacesAReadableFile(
       String mode, boolean leased, boolean written, String expected) throws Exception {
     master.withHttp();
     share(0777, Integer.parseInt(mode, 8));
@@ -77,7 +77,7 @@ class S3CommitRightsTest extends AbstractMountedBucketTest {
   }
 
   @Test
-  void heCannotEndTheLeaseOfAnotherUser() {
+  void aUserCannotEndTheLeaseOfAnotherUser() {
     share(0777, 0644);
     client.withCaller(new CallerIdentity("alice", List.of())).beginUploads(BATCH);
 
@@ -91,19 +91,19 @@ class S3CommitRightsTest extends AbstractMountedBucketTest {
   }
 
   @Test
-  void heCannotClaimAnUnloadedObjectInAStickyDirectory() {
+  void aUserCannotClaimAnUnloadedObjectInAStickyDirectory() {
     share(01777, 0644);
-    write("s/unloaded", "not his");
+    write("s/unloaded", "by alice");
 
     assertThat(failure(() -> bob.commitUploads(List.of("/m/s/unloaded"))))
         .hasMessageContaining("has not begun an upload");
   }
 
   @Test
-  void hisLeaseClaimsNothingThatARenameBringsToItsPath() {
+  void aLeaseClaimsNothingThatARenameBringsToItsPath() {
     share(0777, 0644);
     client.createDirectory("/m/s/p");
-    write("s/p/unloaded", "not his");
+    write("s/p/unloaded", "by alice");
     bob.beginUploads(List.of("/m/s/q/unloaded"));
     bob.delete("/m/s/q", DeleteOptions.DEFAULT);
 
@@ -113,7 +113,7 @@ class S3CommitRightsTest extends AbstractMountedBucketTest {
   }
 
   @Test
-  void heCannotMakeASyncLoadAPrivateFileAgain() {
+  void aUserCannotMakeASyncLoadAPrivateFileAgain() {
     share(0777, 0600);
     client.setAttributes("/m", AttributeChanges.NONE.mode(0777));
     DeleteOptions forget = DeleteOptions.DEFAULT.withCadastreOnly(true).withRecursive(true);
@@ -126,7 +126,7 @@ class S3CommitRightsTest extends AbstractMountedBucketTest {
   }
 
   @Test
-  void heCannotHideAPrivateFileBehindADirectory() {
+  void aUserCannotHideAPrivateFileBehindADirectory() {
     share(0777, 0600);
     BucketKeys keys = bob.keys(client.listMounts().value().getMounts(0));
 

@@ -28,9 +28,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * Lets Bob send random calls in a directory of a bucket that he may write, and that holds Alice's
- * files. Each object has a size of its own, which identifies its bytes also after a rename. Once
- * the gateway has denied him an object, no call of his may open it.
+ * Lets Bob send random calls in a writable directory of a bucket that holds Alice's files. Each
+ * object has its own size, which identifies its bytes also after a rename. Once the gateway has
+ * denied Bob an object, none of Bob's calls may open it.
  */
 final class SharedDirectory {
   private static final int STEPS = 45;
@@ -216,7 +216,7 @@ final class SharedDirectory {
     FilePaths.Builder batch = FilePaths.newBuilder();
     keys.forEach(key -> batch.addPaths(at(key)));
     boolean begun = call(BOB, CallRequest.newBuilder().setBeginUploads(batch));
-    world.invariants.check(Invariant.WRITERS, begun, "bob cannot begin his uploads");
+    world.invariants.check(Invariant.WRITERS, begun, "bob cannot begin the uploads");
     keys.forEach(this::write);
     sync();
     boolean committed = call(BOB, CallRequest.newBuilder().setCommitUploads(batch));

@@ -108,7 +108,13 @@ public final class EvidenceRule {
 
   /** Empty if the cluster's format level has no evidence. */
   public static List<JournalRecord> outdatedListing(AppliedView view, long directoryId) {
-    return mark(view, PutSyncMark.Depth.OUTDATED_LISTING, directoryId, 0);
+    return outdatedListing(view, directoryId, 0);
+  }
+
+  /** Overrides only the listings before this state index, as in {@link #outdatedSubtree}. */
+  public static List<JournalRecord> outdatedListing(
+      AppliedView view, long directoryId, long index) {
+    return mark(view, PutSyncMark.Depth.OUTDATED_LISTING, directoryId, index);
   }
 
   /**

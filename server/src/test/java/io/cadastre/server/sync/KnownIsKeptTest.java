@@ -5,6 +5,7 @@ import static io.cadastre.server.sync.SyncFixture.ALL_AGAIN;
 import static io.cadastre.server.sync.SyncFixture.AT_ONCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.cadastre.client.ListOptions;
 import io.cadastre.client.ListStream;
@@ -22,6 +23,7 @@ import io.cadastre.ufs.testing.StoreOperation;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -126,6 +128,25 @@ class KnownIsKeptTest {
     assertThat(sync.master.client().loadMetadata("/m", ALL_AGAIN, progress -> {}).getDeleted())
         .isZero();
     assertThat(sync.master.client().count("/m").value().getFiles()).isEqualTo(FILES + 2 - 602);
+  }
+
+  @Test
+  void aListingThatLosesItsLeaderAndItsCallerLeavesNoMixOfOldAndNew() {
+    // That journals the marks of the first load.
+    sync.master.restart();
+    nothingIsDeleted();
+    sync.store.remove("big/f00000");
+    sync.store.write("big/a", 1);
+    Gate secondPage = sync.store.faults().on(StoreOperation.PAGE).at("big").page(1).pause();
+    CompletableFuture<?> listing = CompletableFuture.runAsync(() -> list("/m/big"));
+    await().until(() -> sync.client.exists("/m/big/a", KNOWN).value());
+    sync.master.kill();
+    await().until(listing::isCompletedExceptionally);
+    secondPage.release();
+    sync.store.faults().clear();
+    sync.master.start();
+
+    assertThat(sync.names("/m/big", ReadOptions.DEFAULT)).contains("a").doesNotContain("f00000");
   }
 
   @Test

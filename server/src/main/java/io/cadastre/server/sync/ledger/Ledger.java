@@ -109,7 +109,7 @@ public final class Ledger implements AutoCloseable {
     oldestSkipped.accumulateAndGet(millis, Math::min);
   }
 
-  /** A listing that is not a window has found a new or changed entry in this directory. */
+  /** A listing that is not a window is about to create or change an entry of this directory. */
   public void changing(long directoryId) {
     unfinished.changing(directoryId);
   }

@@ -19,6 +19,10 @@ import org.slf4j.LoggerFactory;
  * The listed directories that a run has begun to change, and has not compared to their end. If the
  * run fails or stops there, their rows mix two states of the store, so their older marks must not
  * stay valid. Thread-safe.
+ *
+ * <p>A leader that dies cannot record that. So a run that the next leader would not resume outdates
+ * the marks from before its start in advance. Other runs do not, because readers would then list
+ * each directory that a load or a schedule is changing.
  */
 final class UnfinishedListings {
   private static final Logger LOG = LoggerFactory.getLogger(UnfinishedListings.class);
@@ -38,10 +42,16 @@ final class UnfinishedListings {
     if (context.mode() != SyncMode.COMPARE || ids.contains(directoryId)) {
       return;
     }
+    List<JournalRecord> evidence;
     try (AppliedView view = context.leadership().view()) {
       if (!context.marks().isListed(view, directoryId)) {
         return;
       }
+      evidence = EvidenceRule.outdatedListing(view, directoryId, context.run().beginIndex());
+    }
+    if (!evidence.isEmpty() && !context.how().outlivesLeader()) {
+      // The journal keeps the order, so no change is applied without this.
+      var unused = context.leadership().appendBlocking(evidence);
     }
     if (ids.size() < MAX_DIRECTORIES) {
       ids.add(directoryId);

@@ -136,10 +136,6 @@ final class SpanJoin {
         return;
       }
       join(view, entries);
-    } finally {
-      if (changes && !directory.created() && source() != Pending.Source.LOOKUP) {
-        ledger.changing(directory.id());
-      }
     }
   }
 
@@ -392,12 +388,21 @@ final class SpanJoin {
       } else if (replacedAtEdge) {
         ledger.replaces(InodeRow.id(row));
       }
-      changes |= !decision.get().removes();
+      if (!decision.get().removes()) {
+        noteFirstChange();
+      }
       // If the row has changed since the request, the writer decides again.
       writer.accept(
           new Pending(target, directory.id(), decision.get(), span.page().index(), source()));
     }
     return isKept(entry) && !isMountPoint(name) && (decides || status.isDirectory());
+  }
+
+  private void noteFirstChange() {
+    if (!changes && !directory.created() && source() != Pending.Source.LOOKUP) {
+      changes = true;
+      ledger.changing(directory.id());
+    }
   }
 
   /** Called for an incomplete file, whose decision depends on more than its row. */

@@ -56,7 +56,9 @@ public final class LeaseRows {
         NamespacePath.of(lease.getPath()),
         old ->
             switch (lease.getStep()) {
-              case BEGIN -> old.begun(lease.getUser(), state.clusterMillis, state.stateIndex());
+              case BEGIN ->
+                  old.begun(
+                      lease.getUser(), lease.getMode(), state.clusterMillis, state.stateIndex());
               case END -> old.ended(lease.getUser());
               case EXPIRE ->
                   state.pastMillis(old.begunMillis()) > lease.getExpiredMillis()

@@ -301,6 +301,12 @@ public final class Records {
     return name(PutSyncMark.Depth.LEAVING, parentId, name, stateIndex);
   }
 
+  public static JournalRecord beginUpload(NamespacePath path, String user, int mode) {
+    JournalRecord.Builder record = writeLease(WriteLease.Step.BEGIN, path, user).toBuilder();
+    record.getWriteLeaseBuilder().setMode(mode);
+    return record.build();
+  }
+
   public static JournalRecord writeLease(WriteLease.Step step, NamespacePath path, String user) {
     return JournalRecord.newBuilder()
         .setWriteLease(WriteLease.newBuilder().setStep(step).setPath(path.toString()).setUser(user))

@@ -18,7 +18,7 @@ import java.util.Optional;
  * @param begunMillis the cluster time at which the last of them began
  * @param keyLeases the rows of the `key-leases` family that include this path
  * @param owner the user whose key lease claims the entry at this path; empty if none does
- * @param named the users of the open uploads, the first one first. Earlier format levels name none
+ * @param named the users of the open uploads, the newest last. Earlier format levels name none
  */
 public record WriteLeaseRow(
     int writers, long begunMillis, int keyLeases, String owner, List<Writer> named) {
@@ -28,14 +28,15 @@ public record WriteLeaseRow(
    * The open uploads of one user.
    *
    * @param sinceIndex the state index at which the last of them began
+   * @param mode the permission bits that all of them have requested
    */
-  public record Writer(String user, int uploads, long sinceIndex) {}
+  public record Writer(String user, int uploads, long sinceIndex, int mode) {}
 
   private static final byte FORMAT = 1;
   private static final byte WITH_KEY_LEASES = 2;
   private static final byte WITH_WRITERS = 3;
   private static final int BYTES = 1 + Integer.BYTES + Long.BYTES;
-  private static final int WRITER_BYTES = 2 * Integer.BYTES + Long.BYTES;
+  private static final int WRITER_BYTES = 3 * Integer.BYTES + Long.BYTES;
 
   /** Ends the parent's path in a key, so that the leases of one directory are adjacent. */
   private static final char SEPARATOR = '\0';
@@ -67,7 +68,7 @@ public record WriteLeaseRow(
         int length = in.getInt();
         String user = StandardCharsets.UTF_8.decode(in.slice(in.position(), length)).toString();
         in.position(in.position() + length);
-        named.add(new Writer(user, in.getInt(), in.getLong()));
+        named.add(new Writer(user, in.getInt(), in.getLong(), in.getInt()));
       }
     } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
       throw new MetadataException(ErrorCode.CORRUPT, "A lease row is truncated", e);
@@ -101,6 +102,7 @@ public record WriteLeaseRow(
     for (int i = 0; i < named.size(); i++) {
       out.putInt(users.get(i).length).put(users.get(i));
       out.putInt(named.get(i).uploads()).putLong(named.get(i).sinceIndex());
+      out.putInt(named.get(i).mode());
     }
     return out.array();
   }
@@ -117,14 +119,15 @@ public record WriteLeaseRow(
   /**
    * @param user empty for an upload without a name
    */
-  public WriteLeaseRow begun(String user, long millis, long stateIndex) {
+  public WriteLeaseRow begun(String user, int mode, long millis, long stateIndex) {
     List<Writer> all = new ArrayList<>(named);
     Optional<Writer> earlier = writer(user);
     if (earlier.isPresent()) {
-      all.set(
-          all.indexOf(earlier.get()), new Writer(user, earlier.get().uploads() + 1, stateIndex));
+      all.remove(earlier.get());
+      all.add(
+          new Writer(user, earlier.get().uploads() + 1, stateIndex, mode & earlier.get().mode()));
     } else if (!user.isEmpty()) {
-      all.add(new Writer(user, 1, stateIndex));
+      all.add(new Writer(user, 1, stateIndex, mode));
     }
     return new WriteLeaseRow(writers + 1, millis, keyLeases, owner, List.copyOf(all));
   }
@@ -141,7 +144,7 @@ public record WriteLeaseRow(
     for (Writer writer : named) {
       int uploads = writer.uploads() - (writer.user().equals(whose) ? 1 : 0);
       if (uploads > 0) {
-        all.add(new Writer(writer.user(), uploads, writer.sinceIndex()));
+        all.add(new Writer(writer.user(), uploads, writer.sinceIndex(), writer.mode()));
       }
     }
     return new WriteLeaseRow(writers - 1, begunMillis, keyLeases, owner, List.copyOf(all));

@@ -8,9 +8,7 @@ import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.WriteLease;
-import io.cadastre.journal.store.DirectoryRow;
 import io.cadastre.journal.store.Family;
-import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.journal.store.WriteLeaseRow;
 import io.cadastre.server.access.Caller;
@@ -19,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
@@ -36,12 +33,17 @@ public final class WriteLeases {
   /**
    * Begins an upload. Its invalidation follows a rename of the parent, and is all that older format
    * levels have.
+   *
+   * @throws io.cadastre.core.error.MetadataException see {@link LeaseWriters#checkMayJoin}
    */
-  public static List<JournalRecord> begin(AppliedView view, Resolution file, Caller writer) {
+  public static List<JournalRecord> begin(
+      AppliedView view, Resolution file, Caller writer, int mode) {
+    LeaseWriters.checkMayJoin(view, file, writer);
     List<JournalRecord> records = new ArrayList<>(Invalidations.ofFile(view, file));
-    if (view.formatLevel() >= FormatVersion.WRITE_LEASES) {
-      String user = view.formatLevel() >= FormatVersion.LEASE_WRITERS ? writer.user() : "";
-      records.add(Records.writeLease(WriteLease.Step.BEGIN, file.path(), user));
+    if (view.formatLevel() >= FormatVersion.LEASE_WRITERS) {
+      records.add(Records.beginUpload(file.path(), writer.user(), mode));
+    } else if (view.formatLevel() >= FormatVersion.WRITE_LEASES) {
+      records.add(Records.writeLease(WriteLease.Step.BEGIN, file.path(), ""));
     }
     return records;
   }
@@ -88,47 +90,6 @@ public final class WriteLeases {
     return ending(view, file, caller, caller.superuser())
         .map(end -> List.of(end, Invalidations.ofPath(view, file)))
         .orElse(List.of());
-  }
-
-  /**
-   * The state index since which a user has been uploading to a file; empty if the user is not. A
-   * lease without a name counts as everybody's.
-   */
-  public static OptionalLong heldSince(AppliedView view, Resolution file, String user) {
-    WriteLeaseRow lease = row(view, file.path());
-    Optional<WriteLeaseRow.Writer> own = lease.writer(user);
-    if (own.isPresent() && isAtSamePlace(view, file, lease, own.get())) {
-      return OptionalLong.of(own.get().sinceIndex());
-    }
-    return lease.hasUnnamedWriter() ? OptionalLong.of(0) : OptionalLong.empty();
-  }
-
-  /**
-   * The user who owns the entry that a sync creates at a leased path; empty for the usual owner.
-   *
-   * @param entry resolved in this view
-   */
-  public static Optional<String> claimant(AppliedView view, Resolution entry, boolean directory) {
-    WriteLeaseRow lease = row(view, entry.path());
-    if (!lease.owner().isEmpty()) {
-      return Optional.of(lease.owner());
-    }
-    return lease.named().stream()
-        .filter(writer -> !directory && isAtSamePlace(view, entry, lease, writer))
-        .map(WriteLeaseRow.Writer::user)
-        .findFirst();
-  }
-
-  /** A lease stays at its path, to which a rename or a mount may have brought other objects. */
-  private static boolean isAtSamePlace(
-      AppliedView view, Resolution entry, WriteLeaseRow lease, WriteLeaseRow.Writer writer) {
-    return view.mounts()
-            .resolve(entry.path())
-            .filter(on -> view.pastMillis(on.mount().mountedMillis()) <= lease.begunMillis())
-            .isPresent()
-        && entry.directories().stream()
-            .map(above -> view.get(Family.DIRECTORIES, KeyLayout.id(above.id())))
-            .allMatch(above -> DirectoryRow.decode(above).reparentIndex() <= writer.sinceIndex());
   }
 
   /** Turns a lease into an invalidation, also for the other mounts and clusters of its store. */

@@ -175,7 +175,12 @@ final class SyncModel {
         continue;
       }
       Inode there = store.find(at);
-      entry(parent, name, known, there, refresh);
+      boolean losesRows =
+          known != null
+              && known.directory
+              && !known.children.isEmpty()
+              && (there == null || !there.directory);
+      entry(parent, name, known, there, refresh || (losesRows && marks.lacksListing(known)));
       if (there == null && known == null) {
         namespace.absent.saidAbsent(parent, name);
       }

@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -131,18 +132,46 @@ class KnownIsKeptTest {
   }
 
   @Test
+  void newFilesInOldDirectoriesComeAndGoWithoutTrippingTheGuard() {
+    List<String> jobs = List.of("a", "b", "c", "d");
+    jobs.forEach(job -> sync.store.write("small/" + job + "/started", 1));
+    sync.load("/m/small", ALL_AGAIN);
+    for (String job : jobs) {
+      IntStream.range(0, 400).forEach(file -> sync.store.write("small/" + job + "/" + file, 1));
+      sync.load("/m/small", ALL_AGAIN);
+      sync.store.remove("small/" + job);
+
+      assertThat(sync.names("/m/small", AT_ONCE)).doesNotContain(job);
+    }
+  }
+
+  @Test
+  void aReloadForgetsALossWhoseFilesHaveReturned() {
+    List<String> files = IntStream.range(0, 800).mapToObj("big/f%05d"::formatted).toList();
+    files.subList(0, 400).forEach(sync.store::remove);
+    sync.names("/m/big", AT_ONCE);
+    files.subList(0, 400).forEach(file -> sync.store.write(file, 1));
+    sync.load("/m", ALL_AGAIN);
+    files.subList(400, 800).forEach(sync.store::remove);
+
+    assertThat(sync.names("/m/big", AT_ONCE)).hasSize(FILES - 400);
+  }
+
+  @Test
   void aListingThatLosesItsLeaderAndItsCallerLeavesNoMixOfOldAndNew() {
     // That journals the marks of the first load.
-    sync.master.restart();
+    sync.master.with("cadastre.master.ufs.deadline", "60s").restart();
     nothingIsDeleted();
     sync.store.remove("big/f00000");
     sync.store.write("big/a", 1);
-    Gate secondPage = sync.store.faults().on(StoreOperation.PAGE).at("big").page(1).pause();
+    IntStream.range(0, 5_000).forEach(file -> sync.store.write("big/b" + file, 1));
+    Gate lastPage = sync.store.faults().on(StoreOperation.PAGE).at("big").page(6).pause();
     CompletableFuture<?> listing = CompletableFuture.runAsync(() -> list("/m/big"));
     await().until(() -> sync.client.exists("/m/big/a", KNOWN).value());
+    sync.master.leadership().close();
     sync.master.kill();
     await().until(listing::isCompletedExceptionally);
-    secondPage.release();
+    lastPage.release();
     sync.store.faults().clear();
     sync.master.start();
 

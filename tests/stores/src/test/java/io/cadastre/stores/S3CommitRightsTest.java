@@ -100,6 +100,27 @@ class S3CommitRightsTest extends AbstractMountedBucketTest {
   }
 
   @Test
+  void theNewestOfTwoWritersOwnsTheFileThatASyncFinds() {
+    share(0777, 0644);
+    bob.beginUploads(List.of("/m/s/new"));
+    client.withCaller(new CallerIdentity("alice", List.of())).beginUploads(List.of("/m/s/new"));
+    write("s/new", "by alice");
+
+    assertThat(access("/m/s/new")).isEqualTo("alice 644");
+  }
+
+  @Test
+  void aStickyDirectoryProtectsAnOpenUploadUntilItIsAborted() {
+    share(01777, 0644);
+    List<String> batch = List.of("/m/s/new");
+    client.withCaller(new CallerIdentity("alice", List.of())).beginUploads(batch);
+
+    assertThat(failure(() -> bob.beginUploads(batch))).hasMessageContaining("alice is uploading");
+    client.abortUpload("/m/s/new");
+    bob.beginUploads(batch);
+  }
+
+  @Test
   void aLeaseClaimsNothingThatARenameBringsToItsPath() {
     share(0777, 0644);
     client.createDirectory("/m/s/p");

@@ -79,7 +79,8 @@ final class BatchRoutes {
         change(
             calls,
             "create",
-            "Begins uploads to one bucket, as `/v1/create` with `overwrite` and `parents` does: for all paths, or for none.",
+            "Begins uploads to one bucket, as `/v1/create` with `overwrite` and `parents` does: for all paths, or for none."
+                + " It responds with ALREADY_EXISTS if an object must first be loaded for its permissions; use `/v1/create` then.",
             paths -> CallRequest.newBuilder().setBeginUploads(paths)),
         change(
             calls,

@@ -74,7 +74,9 @@ public final class BeginUploadsOperation implements Operation {
       targets.add(file);
     }
     targets.forEach(
-        file -> records.addAll(WriteLeases.begin(context.view(), file, context.caller())));
+        file ->
+            records.addAll(
+                WriteLeases.begin(context.view(), file, context.caller(), NewInode.FILE_MODE)));
     boolean mayReplaceUnknown =
         targets.stream()
             .allMatch(file -> CreateFileOperation.mayReplaceUnknown(mount, file, context.caller()));

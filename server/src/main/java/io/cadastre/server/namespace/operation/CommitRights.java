@@ -11,6 +11,7 @@ import io.cadastre.server.access.Caller;
 import io.cadastre.server.access.HiddenEntries;
 import io.cadastre.server.access.Permissions;
 import io.cadastre.server.access.Resolution;
+import io.cadastre.server.effects.LeaseWriters;
 import io.cadastre.server.effects.WriteLeases;
 import io.cadastre.server.mount.LoadedOwnership;
 import io.cadastre.server.transaction.PlanContext;
@@ -30,7 +31,7 @@ final class CommitRights {
   private final MountPoint mount;
   private final Resolution file;
 
-  /** The entry at the path, or the saved permissions of an excluded one. */
+  /** The entry at the path, the saved permissions of an excluded one, or another user's upload. */
   private final Optional<InodeBody> earlier;
 
   /** The state index since which the caller is uploading to the path. */
@@ -46,9 +47,12 @@ final class CommitRights {
     this.mount = mount;
     this.file = file;
     Resolution found = HiddenEntries.follow(context.view(), file, caller);
-    this.earlier = found.exists() ? Optional.of(found.body()) : Optional.empty();
-    this.leasedSince = WriteLeases.heldSince(context.view(), file, caller.user());
-    if (earlier.isPresent()) {
+    this.earlier =
+        found.exists()
+            ? Optional.of(found.body())
+            : LeaseWriters.ofAnother(context.view(), file, caller);
+    this.leasedSince = LeaseWriters.heldSince(context.view(), file, caller);
+    if (found.exists()) {
       DeleteOperation.checkMayRemove(context, file.path(), found.parent(), earlier.get());
     } else if (leasedSince.isEmpty() && wouldGainAccess()) {
       throw new MetadataException(
@@ -114,7 +118,9 @@ final class CommitRights {
       return true;
     }
     return LoadedOwnership.isInherited(mount)
-        ? isNew && LoadedOwnership.inherited(file.parent().access(), false).matches(old)
+        ? isNew
+            && file.parentExists()
+            && LoadedOwnership.inherited(file.parent().access(), false).matches(old)
         : LoadedOwnership.ofMountPoint(mountPoint(), NewInode.FILE_MODE).matches(old);
   }
 

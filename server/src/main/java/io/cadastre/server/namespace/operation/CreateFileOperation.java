@@ -17,6 +17,7 @@ import io.cadastre.server.access.Caller;
 import io.cadastre.server.access.PathResolver;
 import io.cadastre.server.access.Permissions;
 import io.cadastre.server.access.Resolution;
+import io.cadastre.server.effects.LeaseWriters;
 import io.cadastre.server.effects.WriteLeases;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.mount.LoadedOwnership;
@@ -131,6 +132,7 @@ public final class CreateFileOperation implements Operation {
       throw MetadataException.invalid(
           "complete", "a file on a mount is completed once its bytes are in the store");
     }
+    LeaseWriters.checkMayJoin(context.view(), resolution, context.caller());
     PermissionRules rules = mount.map(stores::permissionRules).orElse(PermissionRules.COMMON);
     ParentDirectories.Made made =
         ParentDirectories.make(
@@ -169,6 +171,6 @@ public final class CreateFileOperation implements Operation {
             mount,
             file,
             made.records(),
-            WriteLeases.begin(context.view(), file, context.caller())));
+            WriteLeases.begin(context.view(), file, context.caller(), mode.mode())));
   }
 }

@@ -10,6 +10,8 @@ import io.cadastre.server.access.HiddenEntries;
 import io.cadastre.server.access.PathResolver;
 import io.cadastre.server.access.Permissions;
 import io.cadastre.server.access.Resolution;
+import io.cadastre.server.effects.LeaseWriters;
+import io.cadastre.server.effects.WriteLeases;
 import io.cadastre.server.mount.LoadedOwnership;
 import io.cadastre.server.sync.plan.KnownChildren;
 import io.cadastre.server.sync.plan.KnownChildren.Known;
@@ -50,6 +52,11 @@ public record KeyAccess(AppliedView view, PathResolver resolver, Caller caller) 
       return Optional.of(known).filter(Resolution::exists);
     }
     checkInherited(key, found);
+    if (key.isFile() && WriteLeases.isHeld(view, path)) {
+      LeaseWriters.ofAnother(view, known, caller)
+          .ifPresent(
+              upload -> Permissions.check(caller, path, InodeAccess.of(upload), Permissions.READ));
+    }
     return Optional.empty();
   }
 
@@ -59,6 +66,9 @@ public record KeyAccess(AppliedView view, PathResolver resolver, Caller caller) 
     checkDeepest(found, Permissions.WRITE | Permissions.EXECUTE);
     InodeAccess directory = deepest(found);
     checkHidesNoFile(key, found);
+    if (key.isFile() && WriteLeases.isHeld(view, key.entry())) {
+      LeaseWriters.checkMayJoin(view, resolve(key.entry()), caller);
+    }
     if (found.exists()) {
       Permissions.checkSticky(caller, found.path(), directory, InodeAccess.of(found.body()));
     } else if (!key.isFile() && !key.rest().isEmpty()) {

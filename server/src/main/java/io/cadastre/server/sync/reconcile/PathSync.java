@@ -1,5 +1,6 @@
 package io.cadastre.server.sync.reconcile;
 
+import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.StoreChanged;
@@ -250,7 +251,8 @@ public record PathSync(SyncContext context, Ledger ledger, Decisions writer) {
               path.name(),
               lookup.orThrow().orElse(null),
               view.get(Family.CHILDREN, KeyLayout.child(parentId, path.name())));
-      mode = source == Pending.Source.LISTING ? context.modeIn(view, parentId) : context.mode();
+      mode =
+          source == Pending.Source.LISTING ? context.modeIn(view, parentId) : modeFor(view, entry);
       returns = entry.state() == NameState.ABSENT && names.returning(path.name()).isPresent();
       skips =
           (before.invalid() || before.leased())
@@ -307,6 +309,15 @@ public record PathSync(SyncContext context, Ledger ledger, Decisions writer) {
     return before.invalid() && compared
         ? () -> ledger.markEntry(path, parentId, before.index(), removes)
         : () -> {};
+  }
+
+  /** A directory that the store lacks is never listed, so its lookup decides about its rows. */
+  private SyncMode modeFor(AppliedView view, NameStates.Entry entry) {
+    byte[] row = entry.row();
+    boolean hasRows = row != null && InodeRow.isDirectory(row) && InodeRow.childCount(row) > 0;
+    return hasRows && (entry.status() == null || !entry.status().isDirectory())
+        ? context.modeIn(view, InodeRow.id(row))
+        : context.mode();
   }
 
   /** Whether a directory hides a file of its name, or may have done so until this change. */

@@ -31,12 +31,12 @@ public final class RecentDeletes {
   /**
    * What a mount has lost of the entries that it had at a cluster time.
    *
-   * @param entries their number
+   * @param entries their number, or the size of the mount if it has grown since
    */
   public record Loss(long millis, long entries, long lost) {
-    private Loss plus(NavigableMap<Long, Long> deletes) {
+    private Loss plus(NavigableMap<Long, Long> deletes, long size) {
       long more = deletes.headMap(millis, true).values().stream().mapToLong(Long::longValue).sum();
-      return new Loss(millis, entries, lost + more);
+      return new Loss(millis, Math.max(entries, size), lost + more);
     }
   }
 
@@ -63,7 +63,9 @@ public final class RecentDeletes {
     byMount.values().forEach(states -> states.removeIf(state -> state.millis() <= oldest));
     byMount.values().removeIf(List::isEmpty);
     List<Loss> states = new ArrayList<>();
-    byMount.getOrDefault(mountId, List.of()).forEach(state -> states.add(state.plus(deletes)));
+    byMount
+        .getOrDefault(mountId, List.of())
+        .forEach(state -> states.add(state.plus(deletes, own.entries())));
     long newest = states.stream().mapToLong(Loss::millis).max().orElse(Long.MIN_VALUE);
     Optional<Loss> tripping =
         Stream.concat(Stream.of(own), states.stream())
@@ -73,6 +75,7 @@ public final class RecentDeletes {
       return tripping;
     }
     if (deletes.higherKey(newest) != null
+        || hasGrown(mountId, own)
         || newest < own.millis() - guard.periodMillis() / STATES_PER_PERIOD) {
       if (states.size() == MAX_STATES) {
         states.remove(Collections.min(states, Comparator.comparingLong(Loss::lost)));
@@ -81,6 +84,12 @@ public final class RecentDeletes {
     }
     byMount.put(mountId, states);
     return Optional.empty();
+  }
+
+  /** Whether the mount has entries that no kept state includes. */
+  private boolean hasGrown(long mountId, Loss own) {
+    return byMount.getOrDefault(mountId, List.of()).stream()
+        .allMatch(state -> own.entries() > state.entries());
   }
 
   /** An operator has confirmed the mount's deletes, or its store is intact again. */

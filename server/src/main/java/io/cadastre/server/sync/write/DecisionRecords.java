@@ -3,7 +3,6 @@ package io.cadastre.server.sync.write;
 import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
-import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.FormatVersion;
@@ -12,6 +11,7 @@ import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.effects.Invalidations;
+import io.cadastre.server.effects.LeaseWriters;
 import io.cadastre.server.effects.WriteLeases;
 import io.cadastre.server.mount.LoadedOwnership;
 import io.cadastre.server.mount.NameStates;
@@ -246,8 +246,7 @@ final class DecisionRecords {
   private InodeBody claimed(AppliedView view, Pending pending, InodeBody body) {
     return context
         .resolve(view, pending.path())
-        .flatMap(entry -> WriteLeases.claimant(view, entry, body.getKind() == InodeKind.DIRECTORY))
-        .map(writer -> body.toBuilder().setOwner(writer).build())
+        .map(entry -> LeaseWriters.claimed(view, entry, body))
         .orElse(body);
   }
 

@@ -103,7 +103,7 @@ public final class DeleteCollector implements AutoCloseable {
   public void finish(Decisions writer, boolean wholeMount) throws InterruptedException {
     if (deletes.size() > 0 && context.how().guardsDeletes()) {
       guard(writer, wholeMount);
-    } else if (context.how().overrideGuard() && context.mode().writes()) {
+    } else if (context.mode().writes() && (context.how().overrideGuard() || isReload(wholeMount))) {
       context.recentDeletes().forget(mount.mountId());
     }
     write(writer, delete -> true);
@@ -111,6 +111,13 @@ public final class DeleteCollector implements AutoCloseable {
     if (wholeMount && mount.guarded() && context.mode().writes() && context.progress().isWhole()) {
       new DeleteGuard(context, mount).clear();
     }
+  }
+
+  /** Whether an operator has compared the whole mount, for example after files have returned. */
+  private boolean isReload(boolean wholeMount) {
+    return wholeMount
+        && context.how().origin() == SyncContext.How.Origin.LOAD
+        && context.progress().isWhole();
   }
 
   private void write(Decisions writer, Predicate<Pending> matches) throws InterruptedException {

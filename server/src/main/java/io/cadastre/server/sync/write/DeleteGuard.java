@@ -61,12 +61,33 @@ final class DeleteGuard {
     // The cluster may have renamed or deleted the entry or its directory since it was listed.
     if (row != null && places.isInPlace(view, delete)) {
       long count = 1 + EntryCounter.below(view, delete.decision().inodeId(), Long.MAX_VALUE);
-      long created = view.pastMillis(InodeRow.body(row).getCreatedMillis());
-      Long existed = times.ceiling(created);
-      deletes.merge(existed == null ? context.run().beginMillis() : existed, count, Long::sum);
-      entries += count;
-      entriesOfLoss += created < stored.getGuardFromMillis() ? count : 0;
+      // The entries of an old directory may be new, and must not count against earlier states.
+      boolean walks =
+          count > 1
+              && count <= EntryCounter.MAX_COUNTED_ROWS
+              && times.ceiling(created(view, row)) != null;
+      add(created(view, row), walks ? 1 : count);
+      if (walks) {
+        EntryCounter.allRows(
+            view,
+            delete.decision().inodeId(),
+            below -> {
+              add(created(view, below), 1);
+              return true;
+            });
+      }
+      entriesOfLoss += created(view, row) < stored.getGuardFromMillis() ? count : 0;
     }
+  }
+
+  private static long created(AppliedView view, byte[] row) {
+    return view.pastMillis(InodeRow.body(row).getCreatedMillis());
+  }
+
+  private void add(long createdMillis, long count) {
+    Long existed = times.ceiling(createdMillis);
+    deletes.merge(existed == null ? context.run().beginMillis() : existed, count, Long::sum);
+    entries += count;
   }
 
   /** Whether the counted deletes must wait for an operator. If so, the mount is now GUARDED. */

@@ -47,6 +47,13 @@ class RecentDeletesTest {
   }
 
   @Test
+  void aMountThatHasGrownIsJudgedByItsNewSize() {
+    assertThat(deletes(1, 120, 1, 0)).isTrue();
+    assertThat(deletes(3, 519, 110, 0)).isTrue();
+    assertThat(deletes(4, 409, 150, 2)).isFalse();
+  }
+
+  @Test
   void deletesCountForOnePeriod() {
     assertThat(deletes(1, 100, 30, 0)).isTrue();
     assertThat(deletes(HOUR, 70, 30, 0)).isFalse();

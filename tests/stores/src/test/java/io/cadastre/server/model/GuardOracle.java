@@ -46,7 +46,10 @@ final class GuardOracle {
   void check(Set<String> entries) {
     int deleted = lost(known, entries);
     if (deleted > 0) {
-      starts.add(new Start(known, entries.size() + deleted + exempt.size()));
+      int size = entries.size() + deleted + exempt.size();
+      // One sync may delete more of a mount that has grown.
+      starts.replaceAll(start -> new Start(start.entries(), Math.max(start.size(), size)));
+      starts.add(new Start(known, size));
     }
     known = entries;
     for (Start start : starts) {

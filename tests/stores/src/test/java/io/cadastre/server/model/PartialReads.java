@@ -10,6 +10,8 @@ import io.cadastre.client.ReadOptions;
 import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.FilePaths;
 import io.cadastre.core.api.proto.LoadType;
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.MetadataException;
 import io.cadastre.server.model.Invariants.Invariant;
 import java.util.List;
 import java.util.Locale;
@@ -76,7 +78,8 @@ final class PartialReads {
 
   void run() {
     changeOutside(0, 70);
-    for (int step = 0; step < STEPS; step++) {
+    // A directory is listed whole after a few steps, so only short rounds often end without that.
+    for (int left = dice.oneOf(1, 2, STEPS, STEPS); left > 0; left--) {
       switch (dice.below(12)) {
         case 0, 1 -> changeOutside(dice.oneOf(10, 40, 100), dice.oneOf(10, 50));
         case 2 -> changeOutside(dice.oneOf(30, 70), 0);
@@ -89,7 +92,19 @@ final class PartialReads {
         default -> listWhole();
       }
     }
+    switch (dice.below(4)) {
+      case 0 -> removeDirectory();
+      case 1, 2 -> changeOutside(40, 50);
+      default -> {}
+    }
     listWhole();
+  }
+
+  private void removeDirectory() {
+    endpoint.awaitQuiet(QUIET_NANOS);
+    world.history.note("remove the directory");
+    List.copyOf(endpoint.bucket.objects(keyPrefix).keySet()).forEach(endpoint.bucket::remove);
+    history.changed(Map.of());
   }
 
   private static String name(int number) {
@@ -191,6 +206,10 @@ final class PartialReads {
         Page page = pages.next();
         guarded |= page.served().staleReason().startsWith("GUARDED");
         page.entries().forEach(entry -> shown.put(entry.getName(), entry.getSize()));
+      }
+    } catch (MetadataException e) {
+      if (e.code() != ErrorCode.NOT_FOUND || !history.current().isEmpty()) {
+        throw e;
       }
     }
     world.history.note("   " + text(shown) + (guarded ? ", guarded" : ""));

@@ -84,6 +84,33 @@ final class SharedDirectory {
     sync();
     checkObjects();
     uploadBesideListing();
+    uploadPrivately();
+  }
+
+  /** Bob tries to claim a name before and while Alice uploads a private file to it. */
+  private void uploadPrivately() {
+    String key = "s/private";
+    claimAsBob(at(key));
+    CreateFile.Builder create = CreateFile.newBuilder().setPath(at(key)).setOverwrite(true);
+    boolean begun = call(ALICE, CallRequest.newBuilder().setCreateFile(create.setMode(0600)));
+    world.invariants.check(Invariant.WRITERS, begun, "alice cannot begin the upload");
+    claimAsBob(at(key));
+    writeForeign(key);
+    closed.add((long) writes);
+    claimAsBob(at(key));
+    checkObjects();
+    sync();
+    checkObjects();
+  }
+
+  private void claimAsBob(String path) {
+    if (dice.chance(50)) {
+      call(BOB, CallRequest.newBuilder().setBeginUploads(FilePaths.newBuilder().addPaths(path)));
+    }
+    if (dice.chance(50)) {
+      CompleteFile.Builder complete = CompleteFile.newBuilder().setPath(path).setOverwrite(true);
+      call(BOB, CallRequest.newBuilder().setCompleteFile(complete.setMode(0644)));
+    }
   }
 
   private static String at(String path) {

@@ -1,0 +1,138 @@
+package io.cadastre.server.effects;
+
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.inode.InodeAccess;
+import io.cadastre.core.inode.proto.InodeBody;
+import io.cadastre.core.inode.proto.InodeKind;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.store.DirectoryRow;
+import io.cadastre.journal.store.Family;
+import io.cadastre.journal.store.KeyLayout;
+import io.cadastre.journal.store.WriteLeaseRow;
+import io.cadastre.journal.store.WriteLeaseRow.Writer;
+import io.cadastre.server.access.Caller;
+import io.cadastre.server.access.Permissions;
+import io.cadastre.server.access.Resolution;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Decides whose object arrives at a leased path. The cluster cannot tell which of several writers
+ * has sent it. So an open upload counts as a file of its writer, with the requested mode. Another
+ * user may begin an upload over it only with the right to read it, and then has the newer claim.
+ */
+public final class LeaseWriters {
+  private LeaseWriters() {}
+
+  /**
+   * Checks that the caller may write a key to which others are uploading.
+   *
+   * @throws MetadataException PERMISSION_DENIED
+   */
+  public static void checkMayJoin(AppliedView view, Resolution file, Caller caller) {
+    for (Writer writer : inPlace(view, file)) {
+      boolean sticky = !file.exists() && Permissions.isSticky(caller, deepest(file));
+      if (!writer.user().equals(caller.user()) && (sticky || !mayRead(caller, file, writer))) {
+        throw new MetadataException(
+                ErrorCode.PERMISSION_DENIED,
+                "Permission denied: user "
+                    + writer.user()
+                    + " is uploading "
+                    + file.path()
+                    + (sticky ? " to a sticky directory" : " as a private file")
+                    + ". If that writer has died, its user or a superuser can end the upload with"
+                    + " POST /v1/abort")
+            .with("path", file.path());
+      }
+    }
+  }
+
+  /**
+   * The state index since which the caller has been uploading to a file. Empty if the caller is
+   * not, or may not read a newer upload. A lease without a name counts as everybody's.
+   */
+  public static OptionalLong heldSince(AppliedView view, Resolution file, Caller caller) {
+    OptionalLong since =
+        WriteLeases.row(view, file.path()).hasUnnamedWriter()
+            ? OptionalLong.of(0)
+            : OptionalLong.empty();
+    for (Writer writer : inPlace(view, file)) {
+      if (writer.user().equals(caller.user())) {
+        since = OptionalLong.of(writer.sinceIndex());
+      } else if (!mayRead(caller, file, writer)) {
+        since = OptionalLong.empty();
+      }
+    }
+    return since;
+  }
+
+  /** The permissions of the newest upload to a path, unless that is the caller's. */
+  public static Optional<InodeBody> ofAnother(AppliedView view, Resolution file, Caller caller) {
+    return newest(view, file)
+        .filter(writer -> !writer.user().equals(caller.user()))
+        .map(writer -> asFile(file, writer));
+  }
+
+  /**
+   * Gives an entry that a sync creates at a leased path to its writer.
+   *
+   * @param entry resolved in this view
+   * @param loaded with the permissions that it would have without a lease
+   */
+  public static InodeBody claimed(AppliedView view, Resolution entry, InodeBody loaded) {
+    String ofKey = WriteLeases.row(view, entry.path()).owner();
+    // A key lease is renewed, so its writer is alive. But it may be older than a private upload.
+    return newest(view, entry)
+        .filter(writer -> loaded.getKind() != InodeKind.DIRECTORY)
+        .filter(writer -> ofKey.isEmpty() || (writer.mode() & Permissions.READ) == 0)
+        .map(
+            writer ->
+                loaded.toBuilder()
+                    .setOwner(writer.user())
+                    .setMode(loaded.getMode() & writer.mode())
+                    .build())
+        .orElseGet(() -> ofKey.isEmpty() ? loaded : loaded.toBuilder().setOwner(ofKey).build());
+  }
+
+  private static boolean mayRead(Caller caller, Resolution file, Writer writer) {
+    return Permissions.allows(caller, InodeAccess.of(asFile(file, writer)), Permissions.READ);
+  }
+
+  private static InodeBody asFile(Resolution file, Writer writer) {
+    return InodeBody.newBuilder()
+        .setKind(InodeKind.FILE)
+        .setOwner(writer.user())
+        .setGroup(deepest(file).group())
+        .setMode(writer.mode())
+        .build();
+  }
+
+  private static InodeAccess deepest(Resolution file) {
+    return file.directories().get(file.directories().size() - 1).access();
+  }
+
+  private static Optional<Writer> newest(AppliedView view, Resolution file) {
+    return inPlace(view, file).stream().reduce((older, newer) -> newer);
+  }
+
+  /** A lease stays at its path, to which a rename or a mount may have brought other objects. */
+  private static List<Writer> inPlace(AppliedView view, Resolution file) {
+    WriteLeaseRow lease = WriteLeases.row(view, file.path());
+    if (lease.named().isEmpty()
+        || view.mounts()
+            .resolve(file.path())
+            .filter(on -> view.pastMillis(on.mount().mountedMillis()) <= lease.begunMillis())
+            .isEmpty()) {
+      return List.of();
+    }
+    long moved =
+        file.directories().stream()
+            .map(above -> view.get(Family.DIRECTORIES, KeyLayout.id(above.id())))
+            .mapToLong(above -> DirectoryRow.decode(above).reparentIndex())
+            .max()
+            .orElse(0);
+    return lease.named().stream().filter(writer -> writer.sinceIndex() >= moved).toList();
+  }
+}

@@ -1,4 +1,7 @@
-"""Runs the transfers of a call with many files: concurrently where their order cannot matter, and with progress."""
+"""Runs the transfers of a call with many files: concurrently where their order cannot matter, and with progress.
+
+Programs put a manifest last, so the last file is written only after all others have succeeded.
+"""
 
 import posixpath
 import threading
@@ -11,9 +14,9 @@ from .batches import split, uploads
 from .calls import outside_call
 from .exclusions import ExcludedTargets
 from .namespace import Namespace
-from .paths import is_job_marker, parents
-from .plans import Pairs
-from .workers import concurrently
+from .paths import is_below, is_job_marker, parents
+from .plans import LocalPath, Pairs
+from .workers import await_turn, concurrently
 
 Transfer = Callable[[str, str, Any], None]  # Takes a source, its target, and the callback for that file.
 
@@ -21,6 +24,14 @@ Transfer = Callable[[str, str, Any], None]  # Takes a source, its target, and th
 def _ancestors(paths: Iterable[str]) -> set[str]:
     directories = {posixpath.dirname(path) for path in paths}
     return directories.union(*map(parents, directories))
+
+
+def in_stages(pairs: Pairs) -> list[Pairs]:
+    """A job's marker follows the other files. The last file stays last, unless it belongs to the job of a marker."""
+    files, markers = ([pair for pair in pairs if is_job_marker(pair[1]) == wanted] for wanted in (False, True))
+    if markers and not any(is_below(pairs[-1][1], posixpath.dirname(marker)) for _, marker in markers):
+        markers.append(files.pop())
+    return [files, markers]
 
 
 class Progress:
@@ -50,7 +61,10 @@ class Progress:
 class Transfers:
     """The pairs of one call, which `Plan` has checked. The end of the `with` block reports the excluded targets."""
 
-    def __init__(self, namespace: Namespace, transfer: Transfer, progress: Progress, workers: int, batched: bool) -> None:
+    def __init__(self, namespace: Namespace, transfer: Transfer, progress: Progress, workers: int, batched: bool,
+                 manifest: Optional[str] = None) -> None:
+        """`manifest` is the last target, if the caller has chosen the order."""
+        self._manifest = manifest
         self._namespace = namespace
         self._transfer = transfer
         self._progress = progress
@@ -69,7 +83,7 @@ class Transfers:
         self._each(pairs, self._transfer, 1)
 
     def run(self, pairs: Pairs, is_directory: Optional[Callable[[str], bool]] = None) -> None:
-        """Directories come first, and a job's marker last."""
+        """Directories come first."""
         directories = dict.fromkeys(pair for pair in pairs if is_directory and is_directory(pair[0]))
         files = [pair for pair in pairs if pair not in directories]
         above = _ancestors(target for _, target in pairs)
@@ -78,8 +92,8 @@ class Transfers:
             return
         implied = self._implied(files) if directories else set()
         self._each([pair for pair in directories if pair[1] not in implied], self._transfer, 1)
-        self._files([pair for pair in files if not is_job_marker(pair[1])])
-        self._files([pair for pair in files if is_job_marker(pair[1])])
+        for stage in in_stages(files):
+            self._files(stage)
         self._each([pair for pair in directories if pair[1] in implied], lambda *pair: None, 1)
 
     def _implied(self, files: Pairs) -> set[str]:
@@ -98,7 +112,9 @@ class Transfers:
 
     def _each(self, pairs: Pairs, transfer: Transfer, workers: int) -> None:
         def run(pair: tuple[str, str]) -> None:
-            if is_job_marker(pair[1]) and self._excluded.has_any_below(posixpath.dirname(pair[0])):
+            if pair == pairs[-1] and not isinstance(pair[1], LocalPath):  # A download waits only before it is published.
+                await_turn()
+            if self._excluded.withholds(pair[0], pair[1] == self._manifest):
                 return
             with self._excluded.collect(pair[0]):
                 self._progress.run(transfer, *pair)

@@ -3,6 +3,7 @@
 import posixpath
 from contextlib import suppress
 from typing import Any, MutableMapping, Optional
+from weakref import WeakSet
 
 from .mounts import Mounts
 from .paths import is_below, parents
@@ -26,13 +27,20 @@ class CachedListing(list[Entry]):
 
 
 class ListingsCache:
-    """Thread-safe. A listing that overlaps a change of this file system is not kept."""
+    """Thread-safe. A listing that overlaps a change is not kept.
+
+    fsspec creates a file system for each thread, so a change invalidates all caches of the process.
+    """
+
+    _all: "WeakSet[ListingsCache]" = WeakSet()
 
     def __init__(self, listings: MutableMapping[str, Any], max_listings: int) -> None:
         """`max_listings` is 0 for no limit. That of fsspec's `DirCache` drops nothing."""
         self._listings = listings
         self._max_listings = max_listings
         self.changes = 0
+        with this_process().lock:
+            self._all.add(self)
 
     def get(self, directory: str) -> Optional[CachedListing]:
         with this_process().lock:
@@ -58,8 +66,12 @@ class ListingsCache:
     def invalidate(self, path: str, below: bool) -> None:
         """Drops the listings that show a path, including those above it, whose directories may be new."""
         with this_process().lock:
-            self.changes += 1
-            stale = [other for other in self._listings if is_below(other, path)] if below else []
-            for directory in (*stale, path, *parents(path)):
-                with suppress(KeyError):
-                    del self._listings[directory]
+            for cache in self._all:
+                cache._drop(path, below)
+
+    def _drop(self, path: str, below: bool) -> None:
+        self.changes += 1
+        stale = [other for other in self._listings if is_below(other, path)] if below else []
+        for directory in (*stale, path, *parents(path)):
+            with suppress(KeyError):
+                del self._listings[directory]

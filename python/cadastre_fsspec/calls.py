@@ -19,6 +19,7 @@ class Call:
 
 
 _running: ContextVar[Optional[Call]] = ContextVar("call", default=None)
+turn: ContextVar[Optional[Callable[[], None]]] = ContextVar("turn", default=None)  # See `await_turn` in workers.py.
 
 
 class Calls:
@@ -50,8 +51,9 @@ class Calls:
 @contextmanager
 def outside_call() -> Iterator[None]:
     """For the program's callbacks, whose own calls must see the current state."""
-    token = _running.set(None)
+    token, turn_token = _running.set(None), turn.set(None)
     try:
         yield
     finally:
+        turn.reset(turn_token)
         _running.reset(token)

@@ -1,7 +1,7 @@
 """Decides whether a file is closed because its writer has failed. Wrappers close it in the same way as after a success.
 
 While an exception is being handled, a file is published only if it was opened during that handling, if its own `with` block ends
-normally, or if the program's own code closes it.
+normally, if the program's own code closes it, or if the exception means success: `sys.exit(0)`, or the end of an iterator.
 Every other caller may be cleaning up after a failed write, so the old file stays.
 """
 
@@ -16,6 +16,8 @@ from enum import Enum, auto
 from itertools import takewhile
 from types import FrameType
 from typing import NamedTuple, Optional
+
+from .exits import ExitCode, Outcome, is_success
 
 # They open files for their callers, and close them in their own `__exit__` methods and `finally` clauses.
 _LIBRARIES = ("fsspec", "pandas", "pyarrow")
@@ -32,7 +34,8 @@ class _Program:
 
     def __init__(self) -> None:
         self._frame: Optional[FrameType] = None
-        self._failed = False
+        self._raised = False
+        self.exit_code: Optional[ExitCode] = None
         atexit.register(self._end)
 
     def watch(self) -> None:
@@ -41,14 +44,14 @@ class _Program:
             while frame and frame.f_back:
                 frame = frame.f_back
             if frame and _package(frame) in ("__main__", "runpy"):  # An embedded interpreter has no main program.
-                self._frame = frame
+                self._frame, self.exit_code = frame, self.exit_code or ExitCode()
 
-    def has_failed(self) -> bool:
+    def has_raised(self) -> bool:
         """Valid only when the main thread has left the program."""
-        return not _instruction(self._frame).startswith("RETURN") if self._frame else self._failed
+        return not _instruction(self._frame).startswith("RETURN") if self._frame else self._raised
 
     def _end(self) -> None:
-        self._failed, self._frame = self.has_failed(), None  # The frame would keep the program's files from being collected.
+        self._raised, self._frame = self.has_raised(), None  # The frame would keep the program's files from being collected.
 
 
 _program = _Program()
@@ -97,7 +100,12 @@ class Ending:
             only_wrappers = all(_package(frame) in _WRAPPERS for frame in frames[:-1])
             raised_again = only_wrappers and _instruction(frames[-1]) == _ENDS_BLOCK
             return Failure(exception, Closer.FAILED_WRITER) if raised_again else None
-        return None if _is_normal_end_of_block(frames) else Failure(exception, self._closer(frames))
+        if _is_normal_end_of_block(frames):
+            return None
+        closer = self._closer(frames)
+        if isinstance(exception, (StopIteration, StopAsyncIteration)) and closer in (Closer.PROGRAM, Closer.UNKNOWN_FOR_PROGRAM):
+            return None
+        return Failure(exception, Closer.PROGRAM if is_success(exception) and closer is not Closer.FAILED_WRITER else closer)
 
     def _closer(self, frames: list[FrameType]) -> Closer:
         """The last frame handles the exception."""
@@ -116,17 +124,17 @@ class Ending:
     def _are_openers(self, frames: list[FrameType]) -> bool:
         return all(_package(frame) in self._openers for frame in frames)
 
-    def is_after_failed_program(self) -> bool:
-        """Whether Python or a library closes the file because an exception or `sys.exit` has ended the program."""
+    def outcome_of_program(self) -> Optional[Outcome]:
+        """None unless Python or a library closes the file because an exception or `sys.exit` has ended the program."""
         main = threading.main_thread()
         if self._opened_after_program or threading.current_thread() is not main:
-            return False
+            return None
         callers = [frame for frame in _stack() if _package(frame) not in _WRAPPERS]
-        if callers and self._are_openers(callers[:1]):
-            return False
         # After `sys.exit`, Python finalizes local variables before it stops the main thread.
         has_ended = not callers or callers[-1].f_code.co_name == "__del__" or not main.is_alive()
-        return has_ended and _program.has_failed()
+        if not has_ended or not _program.has_raised() or callers and self._are_openers(callers[:1]):
+            return None
+        return _program.exit_code.outcome() if callers and _program.exit_code else Outcome.FAILURE
 
 
 def _stack() -> list[FrameType]:

@@ -2,7 +2,9 @@
 
 import errno
 import json
-from typing import Any, NamedTuple
+import logging
+from contextlib import contextmanager
+from typing import Any, Iterator, NamedTuple
 
 ERRORS: dict[str, type[OSError]] = {
     "NOT_FOUND": FileNotFoundError, "ALREADY_EXISTS": FileExistsError, "NOT_A_DIRECTORY": NotADirectoryError,
@@ -20,6 +22,10 @@ class NoAnswer(Exception):
 
     temporary = False  # Whether the same request may succeed later.
     refusal: "Refusal | None" = None  # The last response, if a request was sent.
+
+
+class Unreachable(OSError):
+    """The masters find a file in its store, and this host does not. Callers would skip a FileNotFoundError."""
 
 
 class Refusal(NamedTuple):
@@ -88,3 +94,14 @@ def _retry_for(status: int) -> str:
 def code_of(error: OSError) -> str:
     """The cluster's error code; empty if the error has another source."""
     return str(getattr(error, "code", ""))
+
+
+@contextmanager
+def logging_refusals(action: str) -> Iterator[None]:
+    """Logs the errors that the bare store would not have, for the calls whose errors fsspec's mappers and `rsync` discard."""
+    try:
+        yield
+    except (OSError, NoAnswer) as error:
+        if isinstance(error, (NoAnswer, Unreachable)) or code_of(error) not in ("", "NOT_FOUND", "ALREADY_EXISTS"):
+            logging.getLogger("cadastre_fsspec").warning("%s has failed: %s", action, error)
+        raise

@@ -1,11 +1,13 @@
 """A mount may exclude names. A call with many files continues after such a name, and reports it."""
 
 import logging
+import posixpath
 from contextlib import contextmanager
 from typing import Iterator
 
 from .errors import Refusal, code_of
 from .namespace import Namespace
+from .paths import is_job_marker
 
 _LOG = logging.getLogger("cadastre_fsspec")
 _MAX_NAMED = 5
@@ -29,6 +31,7 @@ class ExcludedTargets:
 
     def __init__(self) -> None:
         self._refused: dict[str, OSError] = {}
+        self._withheld: list[str] = []
 
     @contextmanager
     def collect(self, source: str) -> Iterator[None]:
@@ -42,6 +45,13 @@ class ExcludedTargets:
     def has_any_below(self, directory: str) -> bool:
         return any(source.startswith(directory + "/") for source in list(self._refused))
 
+    def withholds(self, source: str, is_last: bool) -> bool:
+        """Whether a file must stay behind, because readers would take it for the end of a complete job."""
+        withheld = is_last and bool(self._refused) or is_job_marker(source) and self.has_any_below(posixpath.dirname(source))
+        if withheld:
+            self._withheld.append(source)
+        return withheld
+
     def report(self) -> None:
         """Raises PermissionError if there were any."""
         if sources := sorted(self._refused):
@@ -49,5 +59,5 @@ class ExcludedTargets:
             more = len(sources) - _MAX_NAMED
             named = ", ".join(sources[:_MAX_NAMED]) + (f" and {more} more" if more > 0 else "")
             text = (f"The target's mount option 'exclude' ({_exclusions(first)}) refuses the names of {named}. They were not "
-                    "written, and neither was a `_SUCCESS` above them")
+                    "written" + "".join(f", nor was {source}" for source in self._withheld[:_MAX_NAMED]))
             raise Refusal("PERMISSION_DENIED", text, "never", "failed", excluded=_exclusions(first)).exception() from first

@@ -4,35 +4,36 @@ import hashlib
 import io
 import os
 import posixpath
-from contextlib import nullcontext, suppress
+from contextlib import contextmanager, nullcontext, suppress
 from datetime import datetime, timezone
 from glob import has_magic
 from itertools import groupby
 from operator import itemgetter
-from typing import Any, Callable, Iterable, Optional, Sequence, Union
+from typing import Any, Callable, Iterable, Iterator, Mapping, Optional, Union
 from weakref import WeakValueDictionary
 
 from fsspec import AbstractFileSystem
 from fsspec.callbacks import NoOpCallback
 from fsspec.compression import compr
 from fsspec.core import get_compression
-from fsspec.dircache import DirCache
 from fsspec.utils import isfilelike
 
 from .batches import delete_files
 from .buckets import BucketSettings
 from .bulk import Progress, Transfer, Transfers
-from .cache import ListingsCache
+from .errors import logging_refusals
 from .identity import Identity
 from .inventory import read_inventory
+from .kinds import is_s3
 from .links import check_target, follow_links, refuse_linked_directory
 from .lookups import Lookups
+from .mapper import Mapper
 from .masters import Masters
-from .namespace import NAME_FIELDS, Entry, Namespace
+from .namespace import NAME_FIELDS, Entry, Namespace, syncing
 from .newfile import NewCompressedFile, NewFile, NewTextFile
-from .options import warn_of_bare_number, warn_of_unknown
+from .options import flag, listings_cache, seconds, warn_of_bare_number, warn_of_unknown
 from .pairing import local, pair_copies, pair_moves
-from .paths import PathLike, Paths, normalize, topmost
+from .paths import AnyPaths, PathLike, Paths, as_list, as_paths, normalize, topmost
 from .patterns import (checked_pattern, directory_steps, expand_to_remove, is_name_with_wildcards, is_pattern, name_prefix,
                        prefix_pattern)
 from .plans import Pairs
@@ -40,6 +41,7 @@ from .reading import Reader, is_absent
 from .stores import Drivers, StoreFile
 from .transactions import FileTransaction
 from .transfers import Copier, Mover, copy_bytes
+from .uploads import Uploads
 from .waiting import Timeout, wait_for
 from .watching import PAGE_CHANGES, Watch, read_page
 from .workers import concurrently, worker_count
@@ -59,26 +61,28 @@ class CadastreFileSystem(AbstractFileSystem):
                  sync_interval: Union[str, int, None] = "", store_options: Optional[dict[str, dict[str, Any]]] = None,
                  timeout: Union[float, str] = 60, sync_tables: Union[bool, str] = True, list_gzip: Union[bool, str] = True,
                  length_check: Union[bool, str] = True, commit_wait: Union[float, str] = 3,
-                 groups: Union[str, list[str], None] = None, s3_from_mount: Union[bool, str] = False, **kwargs: Any) -> None:
+                 groups: Union[str, list[str], None] = None, s3_from_mount: Union[bool, str] = False,
+                 absence_check: Union[bool, str] = True, **kwargs: Any) -> None:
         super().__init__(**{name: value for name, value in kwargs.items() if name != "max_paths"})
         warn_of_unknown(kwargs, CadastreFileSystem.__init__)
         # Options from environment variables and INI files are strings.
-        tables, gzip = _flag("sync_tables", sync_tables), _flag("list_gzip", list_gzip)
-        seconds = _seconds("timeout", timeout)
+        tables, gzip = flag("sync_tables", sync_tables), flag("list_gzip", list_gzip)
         addresses = masters if isinstance(masters, str) else ",".join(masters)
         interval = "" if sync_interval is None else str(sync_interval)
         warn_of_bare_number("sync_interval", interval)
-        self._namespace = Namespace(Masters(addresses, Identity(token, user, groups), tls_ca, seconds), interval, tables, gzip)
+        cluster = Masters(addresses, Identity(token, user, groups), tls_ca, seconds("timeout", timeout))
+        self._namespace = Namespace(cluster, interval, tables, gzip)
         self._one_call = self._namespace.calls.one
         self._savings = self._namespace.savings
-        cache = _listings_cache(kwargs, self)
-        self._lookups = Lookups(self._namespace, cache)
-        buckets = BucketSettings(lambda: self._namespace.mounts().entries(), _flag("s3_from_mount", s3_from_mount))
+        cache = listings_cache(kwargs, self)
+        self._lookups = Lookups(self._namespace, cache, flag("absence_check", absence_check))
+        buckets = BucketSettings(lambda: self._namespace.mounts().entries(), flag("s3_from_mount", s3_from_mount))
         drivers = Drivers(store_options or {}, buckets, self._namespace.calls)
-        self._reader = Reader(self._namespace, drivers, _flag("length_check", length_check), _seconds("commit_wait", commit_wait),
+        self._reader = Reader(self._namespace, drivers, flag("length_check", length_check), seconds("commit_wait", commit_wait),
                               sizes_are_cached=bool(cache))
         self._writer = Writer(self._namespace, drivers)
         self._copier = Copier(self._namespace, self._reader, self._writer, drivers)
+        self._uploads = Uploads(self._namespace, drivers, self._writer, lambda path, **options: self.open(path, **options))
         self._new_files: WeakValueDictionary[str, NewFile] = WeakValueDictionary()
 
     @classmethod
@@ -87,11 +91,22 @@ class CadastreFileSystem(AbstractFileSystem):
 
     # Attributes and listings
 
-    def info(self, path: PathLike, refresh: bool = False, **kwargs: Any) -> Entry:
+    def info(self, path: PathLike, refresh: bool = False, version_id: Optional[str] = None, **kwargs: Any) -> Entry:
         path = normalize(path)
+        with self._refreshing(path, refresh):
+            entry = self._shown(self._lookups.full_status(path, self._savings.of_status(path)))
+        if version_id:
+            stored = self._reader.in_driver(entry, "info", version_id=version_id)
+            return {**stored, "name": path, "mtime": stored["LastModified"].timestamp()}
+        if entry["type"] == "file" and is_s3(entry.get("storeUri", "")) and (etag := self._reader.etag(entry)):
+            entry["ETag"] = f'"{etag}"'
+        return entry
+
+    def _refreshing(self, path: str, refresh: bool, below: bool = False) -> Any:
+        """As in s3fs, `refresh` shows what the store has now."""
         if refresh:
-            self._lookups.invalidate_cache(path, below=False)
-        return self._shown(self._lookups.full_status(path, self._savings.of_status(path)))
+            self._lookups.invalidate_cache(path, below)
+        return syncing() if refresh else nullcontext()
 
     def _shown(self, entry: Entry) -> Entry:
         if is_absent(entry):
@@ -102,11 +117,11 @@ class CadastreFileSystem(AbstractFileSystem):
         entry = self._lookups.lookup(normalize(path), self._savings.of_status(normalize(path)))
         return self._shown(entry) if entry and not is_absent(entry) else None
 
-    def sizes(self, paths: Iterable[PathLike]) -> list[int]:
+    def sizes(self, paths: Iterable[PathLike], batch_size: Optional[int] = None) -> list[int]:
         names = [normalize(path) for path in paths]
         with self._one_call():
             self._lookups.prefetch(names)
-            return [self._shown(self._status_to_read(name))["size"] for name in names]
+            return [self._shown(self._credited(self._lookups.status(name)))["size"] for name in names]
 
     def invalidate_cache(self, path: Optional[PathLike] = None) -> None:
         """Drops the cached listings at, above and below a path, or all. To make the cluster sync a path, use `invalidate`."""
@@ -120,9 +135,8 @@ class CadastreFileSystem(AbstractFileSystem):
         return False
 
     def exists(self, path: PathLike, refresh: bool = False, **kwargs: Any) -> bool:
-        if refresh:
-            self._lookups.invalidate_cache(normalize(path), below=False)
-        return bool(self._visible(path))
+        with self._refreshing(normalize(path), refresh):
+            return bool(self._visible(path))
 
     def isfile(self, path: PathLike) -> bool:
         """Also true for an object that this instance is writing: after a failure, DuckDB deletes only what is a file."""
@@ -133,8 +147,8 @@ class CadastreFileSystem(AbstractFileSystem):
         file = self._new_files.get(path)
         return file if file and file.autocommit and not file.closed and not file.deleted else None
 
-    def modified(self, path: PathLike) -> datetime:
-        return datetime.fromtimestamp(self.info(path)["mtime"], timezone.utc)
+    def modified(self, path: PathLike, version_id: Optional[str] = None, refresh: bool = False) -> datetime:
+        return datetime.fromtimestamp(self.info(path, refresh=refresh, version_id=version_id)["mtime"], timezone.utc)
 
     def created(self, path: PathLike) -> datetime:
         return datetime.fromtimestamp((self.info(path)["createdMillis"] or 0) / 1000, timezone.utc)
@@ -147,14 +161,23 @@ class CadastreFileSystem(AbstractFileSystem):
             version.append(entry["mtime"])
         return hashlib.sha256(repr(version).encode()).hexdigest()
 
-    def checksum(self, path: PathLike) -> int:
-        return int(self.ukey(path), 16)
+    def checksum(self, path: PathLike, refresh: bool = False) -> int:
+        with self._refreshing(normalize(path), refresh):
+            return int(self.ukey(path), 16)
+
+    def sign(self, path: PathLike, expiration: int = 100, **kwargs: Any) -> str:
+        """A presigned URL of an existing object, with the credentials of the store's driver."""
+        return str(self._reader.in_driver(self._lookups.source(normalize(path)), "sign", expiration=expiration, **kwargs))
+
+    def get_mapper(self, root: PathLike = "", check: bool = False, create: bool = False, missing_exceptions: Any = None) -> Mapper:
+        return Mapper(normalize(root), self, check, create, missing_exceptions)
 
     def ls(self, path: PathLike, detail: bool = True, refresh: bool = False, **kwargs: Any) -> list[Any]:
         path = normalize(path)
-        if refresh:
-            self._lookups.invalidate_cache(path, below=False)
-        entries = self._follow_links(path, self._lookups.children(path, False, "" if detail else NAME_FIELDS))
+        if kwargs.get("versions"):
+            raise NotImplementedError("ls: the namespace has only the current version of an object. List versions with s3fs")
+        with self._refreshing(path, refresh):
+            entries = self._follow_links(path, self._lookups.children(path, False, "" if detail else NAME_FIELDS))
         return [entry if detail else entry["name"] for entry in entries if is_listed(entry)]
 
     def _follow_links(self, path: str, listing: list[Entry]) -> list[Entry]:
@@ -168,8 +191,9 @@ class CadastreFileSystem(AbstractFileSystem):
         if maxdepth is not None and maxdepth < 1:
             return super().find(path, maxdepth, withdirs, detail=detail)  # Old versions of fsspec use 0; new ones refuse it.
         path = normalize(path)
-        if kwargs.get("refresh"):
-            self.invalidate_cache(path)
+        if kwargs.pop("refresh", False):
+            with self._refreshing(path, True, below=True):
+                return self.find(path, maxdepth, withdirs, detail, **kwargs)
         fields = "" if detail and not kwargs.get("_names_only") else NAME_FIELDS
         if prefix := kwargs.get("prefix"):
             # As in s3fs and gcsfs: the text with which the path relative to `path` must begin.
@@ -184,10 +208,10 @@ class CadastreFileSystem(AbstractFileSystem):
         # fsspec's `glob` always asks `find` for details, and passes other options on to it.
         return super().glob(path, *args, **kwargs, _names_only=not kwargs.get("detail"), _pattern=checked_pattern(normalize(path)))
 
-    def expand_path(self, path: Paths, recursive: bool = False, maxdepth: Optional[int] = None, assume_literal: bool = False,
+    def expand_path(self, path: AnyPaths, recursive: bool = False, maxdepth: Optional[int] = None, assume_literal: bool = False,
                     **kwargs: Any) -> list[str]:
         """Takes a name that exists literally, where fsspec would take it for a pattern."""
-        paths = {normalize(each) for each in ([path] if isinstance(path, (str, os.PathLike)) else path)}
+        paths = set(as_list(path))
         names = {each for each in paths if (has_magic(each) if assume_literal else is_name_with_wildcards(self, each))}
         found = names.union(*(self.find(name, maxdepth, withdirs=True) for name in names if recursive))
         try:
@@ -236,10 +260,9 @@ class CadastreFileSystem(AbstractFileSystem):
         self.invalidate_cache(posixpath.dirname(path))  # It may be the marker of a job that has written beside it.
         return entry
 
-    def invalidate(self, paths: Union[PathLike, Sequence[PathLike]], recursive: bool = False) -> None:
+    def invalidate(self, paths: AnyPaths, recursive: bool = False) -> None:
         """Reports paths that another program has created, changed or deleted in their stores. They are not patterns."""
-        self._namespace.invalidate([normalize(path) for path in ([paths] if isinstance(paths, (str, os.PathLike)) else paths)],
-                                   recursive)
+        self._namespace.invalidate(as_list(paths), recursive)
 
     def inventory(self, path: PathLike, callback: Any = None, allow_skipped: bool = False) -> Any:
         """All entries below a path at one state, as a pyarrow.RecordBatchReader, whose `read_all` returns a table.
@@ -283,7 +306,7 @@ class CadastreFileSystem(AbstractFileSystem):
     # Changes of names
 
     def mkdir(self, path: PathLike, create_parents: bool = True, exist_ok: bool = False, **kwargs: Any) -> None:
-        if not exist_ok and self.exists(path):
+        if not exist_ok and self._is_taken(normalize(path)):
             raise FileExistsError(f"File exists: {normalize(path)}")
         try:
             self._namespace.create("mkdir", normalize(path), create_parents)
@@ -291,16 +314,26 @@ class CadastreFileSystem(AbstractFileSystem):
             if not (exist_ok and self.isdir(path)):
                 raise
 
+    def _is_taken(self, path: str) -> bool:
+        """Another program may have deleted it. A directory in a bucket is not checked, because writers create theirs repeatedly."""
+        entry = self._visible(path)
+        return bool(entry and (entry["type"] == "directory" and is_s3(entry.get("storeUri", "")) or self._namespace.refresh(path)))
+
     def makedirs(self, path: PathLike, exist_ok: bool = False) -> None:
         self.mkdir(path, exist_ok=exist_ok)
 
-    def rm_file(self, path: PathLike) -> None:
+    def rm_file(self, path: PathLike, **kwargs: Any) -> None:
         self._delete(normalize(path), recursive=False)
 
     def _delete(self, path: str, recursive: bool) -> None:
         file = self._being_written(path)
         with suppress(FileNotFoundError) if file else nullcontext():
-            self._namespace.delete(path, recursive)
+            try:
+                self._namespace.delete(path, recursive)
+            except FileNotFoundError:
+                if file or not self._lookups.has_appeared(path):  # Zarr takes "not found" for a deleted chunk.
+                    raise
+                self._namespace.delete(path, recursive)
         if file:
             file.mark_deleted()
 
@@ -310,16 +343,22 @@ class CadastreFileSystem(AbstractFileSystem):
             raise NotADirectoryError(f"Not a directory: {entry['name']}")
         self._namespace.change("delete", path=entry["name"], id=entry["id"])
 
-    def rm(self, path: Paths, recursive: bool = False, maxdepth: Optional[int] = None, batch_size: Optional[int] = None) -> None:
+    def rm(self, path: AnyPaths, recursive: bool = False, maxdepth: Optional[int] = None, batch_size: Optional[int] = None,
+           **kwargs: Any) -> None:
         """A missing path does not stop the others. In a list of a bucket's paths it is no error at all, as with s3fs."""
-        with self._one_call():
-            self._rm_all(path, recursive, maxdepth, worker_count(batch_size))
+        with self._one_logged_call("rm"):
+            self._rm_all(as_paths(path), recursive, maxdepth, worker_count(batch_size))
+
+    @contextmanager
+    def _one_logged_call(self, method: str) -> Iterator[None]:
+        with nullcontext() if self._namespace.calls.running() else logging_refusals(method), self._one_call():
+            yield
 
     def _rm_all(self, path: Paths, recursive: bool, maxdepth: Optional[int], workers: int) -> None:
         targets = expand_to_remove(self, path)
         if maxdepth is not None:
             # fsspec counts the depth of a pattern's matches in its own way, so it gets the patterns.
-            named = [normalize(each) for each in (path if isinstance(path, list) else [path])]
+            named = as_list(path)
             absent = [each for each in named if each in targets and not self.exists(each)]
             present = [each for each in named if each not in absent]
             targets = absent + (self.expand_path(list(present), recursive, maxdepth) if present else [])
@@ -339,7 +378,7 @@ class CadastreFileSystem(AbstractFileSystem):
         if missing and not (isinstance(path, list) and all(map(self._namespace.mounts().is_in_bucket, missing))):
             raise missing[min(missing)]
 
-    def mv(self, path1: Paths, path2: Paths, recursive: bool = False, maxdepth: Optional[int] = None, overwrite: bool = True,
+    def mv(self, path1: AnyPaths, path2: AnyPaths, recursive: bool = False, maxdepth: Optional[int] = None, overwrite: bool = True,
            **kwargs: Any) -> None:
         """Moves to where `copy` would copy. With `overwrite=False` an existing destination raises FileExistsError."""
         if maxdepth is not None and maxdepth < 1:
@@ -348,7 +387,8 @@ class CadastreFileSystem(AbstractFileSystem):
         arguments = {name: kwargs[name] for name in kwargs if name[0].isupper()}
         mover = Mover(self._namespace, self._copier, overwrite, arguments, worker_count(kwargs.get("batch_size")))
         with self._one_call():
-            mover.move(pair_moves(self, path1, path2, recursive), maxdepth if recursive else None)
+            pairs = pair_moves(self, sources := as_paths(path1), as_paths(path2), recursive)
+            mover.move(pairs, maxdepth if recursive else None, isinstance(sources, list))
 
     # Bytes
 
@@ -375,7 +415,7 @@ class CadastreFileSystem(AbstractFileSystem):
     def _open(self, path: str, mode: str = "rb", autocommit: bool = True, **kwargs: Any) -> Any:
         if mode == "rb":
             whole = kwargs.pop(_WHOLE, False)
-            entry = self._lookups.status(normalize(path)) if whole else self._status_to_read(normalize(path))
+            entry = self._lookups.source(normalize(path)) if whole else self._status_to_read(normalize(path))
             return self._reader.open(entry, kwargs, whole)
         if mode not in ("wb", "xb"):
             raise ValueError(f"Mode {mode} is not supported: a file can be replaced, but not changed or appended to")
@@ -384,9 +424,11 @@ class CadastreFileSystem(AbstractFileSystem):
         return file
 
     def _status_to_read(self, path: str) -> Entry:
-        entry = self._lookups.status(path)
+        return self._credited(self._lookups.source(path))
+
+    def _credited(self, entry: Entry) -> Entry:
         if self._namespace.kinds.is_object(entry.get("storeUri", "")):
-            self._savings.add_head(path)
+            self._savings.add_head(entry["name"])
         return entry
 
     @property
@@ -401,12 +443,14 @@ class CadastreFileSystem(AbstractFileSystem):
 
     def cat_file(self, path: PathLike, start: Optional[int] = None, end: Optional[int] = None, **kwargs: Any) -> bytes:
         path = normalize(path)
-        entry = self._status_to_read(path) if start is None and end is None else self._lookups.status(path)
+        entry = self._status_to_read(path) if start is None and end is None else self._lookups.source(path)
         return self._reader.read(entry, start, end, kwargs)
 
-    def cat(self, path: Paths, recursive: bool = False, on_error: str = "raise", batch_size: Optional[int] = None,
+    def cat(self, path: AnyPaths, recursive: bool = False, on_error: str = "raise", batch_size: Optional[int] = None,
             **kwargs: Any) -> Any:
+        path = as_paths(path)
         with self._one_call():
+            self._find_trees(path, recursive)
             paths = self.expand_path(path, recursive, kwargs.pop("maxdepth", None))
             if not isinstance(path, list) and paths == [self._strip_protocol(path)]:
                 return self.cat_file(paths[0], **kwargs)
@@ -419,7 +463,7 @@ class CadastreFileSystem(AbstractFileSystem):
                    batch_size: Optional[int] = None, **kwargs: Any) -> list[Any]:
         if max_gap is not None:
             raise NotImplementedError("cat_ranges: max_gap is not supported")
-        if not isinstance(paths, list):
+        if not isinstance(paths := as_paths(paths), list):
             raise TypeError("cat_ranges: expected a list of paths")
         starts, ends = (list(each) if hasattr(each, "__iter__") else [each] * len(paths) for each in (starts, ends))
         if not len(paths) == len(starts) == len(ends):
@@ -432,20 +476,25 @@ class CadastreFileSystem(AbstractFileSystem):
 
     def pipe(self, path: Any, value: Optional[bytes] = None, batch_size: Optional[int] = None, callback: Any = None,
              **kwargs: Any) -> None:
-        if not isinstance(path, dict):
-            super().pipe(path, value, **kwargs)
+        if not isinstance(path, Mapping):
+            super().pipe(as_paths(path), value, **kwargs)
             return
         values = {normalize(name): data for name, data in path.items()}
-        with self._one_call(), self._transfers(lambda name, _, child: self.pipe_file(name, values[name], **kwargs),
-                                               Progress(callback, len(values)), worker_count(batch_size), kwargs) as transfers:
-            transfers.run([(name, name) for name in values])
+        pairs = [(name, name) for name in values]
+        with self._one_call(), self._transfers(lambda name, _, child: self.pipe_file(name, values[name], **kwargs), pairs, True,
+                                               callback, worker_count(batch_size), kwargs) as transfers:
+            transfers.run(pairs)
 
-    def pipe_file(self, path: PathLike, value: bytes, mode: str = "overwrite", **kwargs: Any) -> None:
-        with self.open(path, "xb" if mode == "create" else "wb", **kwargs) as file:
-            file.write(value)
+    def pipe_file(self, path: PathLike, value: Any = None, mode: str = "overwrite", data: Any = None, **kwargs: Any) -> None:
+        """s3fs names the value `data`, and also takes text."""
+        value = data if value is None else value
+        self._uploads.pipe(value.encode() if isinstance(value, str) else value, normalize(path), self._to_write(mode, kwargs))
 
-    def touch(self, path: PathLike, truncate: bool = True, **kwargs: Any) -> None:
-        """Without `truncate`, keeps even a file that the cluster has not seen yet."""
+    def _to_write(self, mode: str, options: dict[str, Any]) -> dict[str, Any]:
+        return {"mode": "xb" if mode == "create" else "wb", "autocommit": not self._intrans} | options
+
+    def touch(self, path: PathLike, truncate: bool = True, data: Any = None, **kwargs: Any) -> None:
+        """Without `truncate`, keeps even a file that the cluster has not seen yet. Ignores `data`, as s3fs does."""
         if truncate or not self._namespace.lookup(normalize(path), fresh=True):
             with suppress(FileExistsError) if not truncate else nullcontext():
                 return self.pipe_file(path, b"", "overwrite" if truncate else "create", **kwargs)
@@ -453,72 +502,79 @@ class CadastreFileSystem(AbstractFileSystem):
 
     # Copies
 
-    def put(self, lpath: Paths, rpath: Paths, recursive: bool = False, callback: Any = None, maxdepth: Optional[int] = None,
+    def put(self, lpath: AnyPaths, rpath: AnyPaths, recursive: bool = False, callback: Any = None, maxdepth: Optional[int] = None,
             batch_size: Optional[int] = None, **kwargs: Any) -> None:
         with self._one_call():
-            pairs = pair_copies(self, "put", lpath, rpath, recursive, maxdepth)
+            pairs = pair_copies(self, "put", lpath := as_paths(lpath), rpath, recursive, maxdepth)
             self._each(lambda source, target, child: self.put_file(source, target, callback=child, **kwargs), pairs,
-                       _local_type, callback, batch_size, kwargs)
+                       isinstance(lpath, list), _local_type, callback, batch_size, kwargs)
 
     def put_file(self, lpath: PathLike, rpath: PathLike, callback: Any = None, mode: str = "overwrite", **kwargs: Any) -> None:
         if os.path.isdir(lpath):
             self.makedirs(rpath, exist_ok=True)
             return
-        callback = callback or NoOpCallback()
-        callback.set_size(os.path.getsize(lpath))
-        with self._one_call(), self._copier.upload(local(lpath), normalize(rpath)) as source:
-            with self.open(rpath, "xb" if mode == "create" else "wb", **kwargs) as file:
-                copy_bytes(source, file, callback)
+        with self._one_logged_call("put_file"), self._copier.upload(local(lpath), normalize(rpath)) as source:
+            self._uploads.put(source, normalize(rpath), callback or NoOpCallback(), self._to_write(mode, kwargs))
 
-    def get(self, rpath: Paths, lpath: Paths, recursive: bool = False, callback: Any = None, maxdepth: Optional[int] = None,
+    def get(self, rpath: AnyPaths, lpath: AnyPaths, recursive: bool = False, callback: Any = None, maxdepth: Optional[int] = None,
             batch_size: Optional[int] = None, **kwargs: Any) -> None:
+        rpath, lpath = as_paths(rpath), as_paths(lpath)
         if isinstance(rpath, list) and isinstance(lpath, list) and any(map(isfilelike, lpath)):  # Open files have no paths to plan.
             super().get(rpath, lpath, recursive, callback or NoOpCallback(), **kwargs)
             return
         with self._one_call():
             pairs = self._pair_own("get", rpath, lpath, recursive, maxdepth)
             self._each(lambda source, target, child: self.get_file(source, target, callback=child, **kwargs), pairs,
-                       self._own_type, callback, batch_size, None)
+                       isinstance(rpath, list), self._own_type, callback, batch_size, None)
 
-    def get_file(self, rpath: PathLike, lpath: Any = None, callback: Any = None, outfile: Any = None, **kwargs: Any) -> None:
+    def get_file(self, rpath: PathLike, lpath: Any = None, callback: Any = None, outfile: Any = None,
+                 chunksize: Optional[int] = None, max_concurrency: Optional[int] = None, **kwargs: Any) -> None:
         if outfile is None and isfilelike(lpath):
             outfile = lpath
-        with self._one_call():
-            entry = self._lookups.status(normalize(rpath))
+        with self._one_logged_call("get_file"):
+            entry = self._lookups.source(normalize(rpath), is_file=False)
             if outfile is None and entry["type"] == "directory":
                 os.makedirs(lpath, exist_ok=True)
                 return
             callback = callback or NoOpCallback()
-            kwargs[_WHOLE] = True
-            with self.open(rpath, "rb", **kwargs) as source:
+            with self.open(rpath, "rb", **{"block_size": chunksize, **kwargs, _WHOLE: True}) as source:
                 callback.set_size(getattr(source, "size", None))
                 with self._copier.download(entry, local(lpath)) if outfile is None else nullcontext(outfile) as out:
-                    copy_bytes(source, out, callback)
+                    copy_bytes(source, out, callback, max_concurrency)
 
-    def copy(self, path1: Paths, path2: Paths, recursive: bool = False, maxdepth: Optional[int] = None,
+    def copy(self, path1: AnyPaths, path2: AnyPaths, recursive: bool = False, maxdepth: Optional[int] = None,
              on_error: Optional[str] = None, batch_size: Optional[int] = None, callback: Any = None, **kwargs: Any) -> None:
         raises = on_error == "raise" or on_error is None and not recursive
 
         def copy_one(source: str, target: str, child: Any) -> None:
-            with nullcontext() if raises else suppress(FileNotFoundError):
+            try:
                 self.cp_file(source, target, **kwargs)
+            except FileNotFoundError:
+                if raises or self._own_type(source):  # Then it is the target's store that this host cannot find.
+                    raise
 
         with self._one_call():
-            pairs = self._pair_own("copy", path1, path2, recursive, maxdepth)
-            self._each(copy_one, pairs, self._own_type, callback, batch_size, kwargs)
+            pairs = self._pair_own("copy", path1 := as_paths(path1), path2, recursive, maxdepth)
+            self._each(copy_one, pairs, isinstance(path1, list), self._own_type, callback, batch_size, kwargs)
 
     def cp_file(self, path1: PathLike, path2: PathLike, **kwargs: Any) -> None:
         with self._one_call():
-            entry = self._status_to_read(normalize(path1))
+            entry = self._credited(self._lookups.source(normalize(path1), is_file=False))
             if entry["type"] == "directory":
                 self.makedirs(path2, exist_ok=True)
             else:
                 self._copier.copy(entry, normalize(path2), kwargs, deferred=self.transaction.files if self._intrans else None)
 
-    def _pair_own(self, method: str, sources: Paths, targets: Paths, recursive: bool, maxdepth: Optional[int]) -> Pairs:
+    def _pair_own(self, method: str, sources: AnyPaths, targets: AnyPaths, recursive: bool, maxdepth: Optional[int]) -> Pairs:
+        self._find_trees(sources, recursive)
         pairs = pair_copies(self, method, sources, targets, recursive, maxdepth)
         self._lookups.prefetch(source for source, _ in pairs)
         return pairs
+
+    def _find_trees(self, paths: AnyPaths, recursive: bool) -> None:
+        """With `recursive`, fsspec leaves out the paths that do not exist."""
+        if recursive:
+            self._lookups.find_sources([path for path in as_list(paths) if not has_magic(path)])
 
     def _own_type(self, path: str) -> str:
         with suppress(OSError):
@@ -526,22 +582,26 @@ class CadastreFileSystem(AbstractFileSystem):
             return "" if entry["incomplete"] else str(entry["type"])
         return ""
 
-    def _each(self, transfer: Transfer, pairs: Pairs, type_of: Callable[[str], str], callback: Any, batch_size: Optional[int],
-              write_options: Optional[dict[str, Any]]) -> None:
+    def _each(self, transfer: Transfer, pairs: Pairs, is_list: bool, type_of: Callable[[str], str], callback: Any,
+              batch_size: Optional[int], write_options: Optional[dict[str, Any]]) -> None:
         """A source without a type waits for those before it, so that a missing one stops the call there."""
         workers = 1 if self._copier.check(pairs).is_ordered else worker_count(batch_size)
-        with self._transfers(transfer, Progress(callback, len(pairs)), workers, write_options) as transfers:
+        with self._transfers(transfer, pairs, is_list, callback, workers, write_options) as transfers:
             for exist, run in groupby(pairs, lambda pair: workers > 1 and bool(type_of(pair[0]))):
                 if exist:
                     transfers.run(list(run), lambda source: type_of(source) == "directory")
                 else:
                     transfers.run_in_order(list(run))
 
-    def _transfers(self, transfer: Transfer, progress: Progress, workers: int,
-                   write_options: Optional[dict[str, Any]]) -> Transfers:
-        """`write_options` is None unless the targets are in the namespace."""
+    @contextmanager
+    def _transfers(self, transfer: Transfer, pairs: Pairs, is_list: bool, callback: Any, workers: int,
+                   write_options: Optional[dict[str, Any]]) -> Iterator[Transfers]:
+        """With `is_list`, the caller has chosen the order. `write_options` is None unless the targets are in the namespace."""
         plain = write_options is not None and write_options.get("mode") != "create" and "autocommit" not in write_options
-        return Transfers(self._namespace, transfer, progress, workers, plain and not self._intrans)
+        with self.transaction.in_order(pairs) if self._intrans else nullcontext():
+            with Transfers(self._namespace, transfer, Progress(callback, len(pairs)), workers, plain and not self._intrans,
+                           pairs[-1][1] if pairs and is_list else None) as transfers:
+                yield transfers
 
 
 def _local_type(path: str) -> str:
@@ -558,27 +618,3 @@ def _returning(errors: tuple[type[Exception], ...], work: Callable[[Any], Any]) 
             return error
 
     return attempt
-
-
-def _listings_cache(options: dict[str, Any], fs: AbstractFileSystem) -> Optional[ListingsCache]:
-    """Unlike in fsspec, the cache is off unless it is asked for."""
-    seconds, paths = options.get("listings_expiry_time"), options.get("max_paths")
-    if not _flag("use_listings_cache", options.get("use_listings_cache", False)):
-        return None
-    if paths is not None and not str(paths).strip().isdigit():
-        raise ValueError(f"max_paths: expected a number of directories, got {paths!r}")
-    fs.dircache = DirCache(True, None if seconds is None else _seconds("listings_expiry_time", seconds))
-    return ListingsCache(fs.dircache, int(paths or 0))
-
-
-def _seconds(option: str, value: Union[float, str]) -> float:
-    try:
-        return float(value)
-    except (TypeError, ValueError):
-        raise ValueError(f"{option}: expected a number of seconds, got {value!r}") from None
-
-
-def _flag(option: str, value: Union[bool, str]) -> bool:
-    if (text := str(value).lower()) not in ("true", "false"):
-        raise ValueError(f"{option}: expected true or false, got {value!r}")
-    return text == "true"

@@ -13,16 +13,18 @@ from .savings import NEUTRAL, Headers
 
 _READ_FIELDS = NAME_FIELDS + ",id,size,fingerprint,changeIndex"
 _MIN_BATCH_PATHS = 3
+_S3FS_MISS_REQUESTS = 2  # A HEAD and a LIST.
 _MIN_PARTITIONS = 4  # With fewer subdirectories, their own listings take no more calls than a count and a recursive listing.
 
 
 class Lookups:
     """All paths here are normalized. Thread-safe."""
 
-    def __init__(self, namespace: Namespace, cache: Optional[ListingsCache]) -> None:
+    def __init__(self, namespace: Namespace, cache: Optional[ListingsCache], checks_absence: bool = True) -> None:
         self._namespace = namespace
         self._savings = namespace.savings
         self._cache = cache
+        self._checks_absence = checks_absence and (bool(cache) or not namespace.always_syncs)
         namespace.on_change = self._forget
 
     def _forget(self, path: str, below: bool) -> None:
@@ -44,6 +46,32 @@ class Lookups:
             return _or_not_found(path, call.statuses[path])
         entry = call.statuses[path] = self.full_status(path, effect)
         return entry
+
+    def source(self, path: str, is_file: bool = True) -> Entry:
+        """As `status`, for a call that needs the path's contents. Only the store can prove that they are missing.
+
+        Contents always come from the store. Beside an old absence, they could show a state that the store never had.
+        """
+        try:
+            entry = self.status(path)
+            if not (is_file and entry["type"] == "directory" and self._checks_absence):
+                return entry
+        except (FileNotFoundError, NotADirectoryError):
+            if not self._checks_absence:
+                raise
+        self._savings.add(path, _S3FS_MISS_REQUESTS)
+        return _or_not_found(path, self._namespace.refresh(path))
+
+    def find_sources(self, paths: Sequence[str]) -> None:
+        """Loads those of the paths that only the store has, before a call skips or reports them."""
+        self.prefetch(paths)
+        for path in paths:
+            with suppress(OSError):
+                self.source(path, is_file=False)
+
+    def has_appeared(self, path: str) -> bool:
+        """Whether the store has a path that the cluster has reported as missing."""
+        return self._checks_absence and bool(self._namespace.lookup(path, fresh=True))
 
     def full_status(self, path: str, effect: Headers = NEUTRAL) -> Entry:
         if self._cache and path != "/" and (listing := self._cache.get(posixpath.dirname(path))) is not None:

@@ -2,7 +2,9 @@
 
 import json
 import posixpath
+import re
 from contextlib import contextmanager, suppress
+from contextvars import ContextVar
 from typing import Any, Callable, Iterator, Optional, Sequence
 from urllib.parse import quote
 
@@ -21,6 +23,17 @@ ABSENT = ("NOT_FOUND", "NOT_A_DIRECTORY", "INVALID_PATH")
 _MAX_BATCH_PATHS = 1000
 _MAX_BATCH_BYTES = 50_000
 _MAY_CHANGE_SUBTREE = ("delete", "rename", "attributes", "invalidate")
+_syncs: ContextVar[bool] = ContextVar("syncs", default=False)
+
+
+@contextmanager
+def syncing() -> Iterator[None]:
+    """Gives the reads of the block the sync interval 0."""
+    token = _syncs.set(True)
+    try:
+        yield
+    finally:
+        _syncs.reset(token)
 
 
 def in_batches(paths: Sequence[str]) -> Iterator[list[str]]:
@@ -48,12 +61,17 @@ class Namespace:
         self.kinds = StoreKinds(lambda: self.mounts().entries())
         self.on_change: Callable[[str, bool], None] = lambda path, below: None  # Also called if a change may have happened.
         masters.extra_headers = self.savings.report
-        self._query = {"sync-interval": sync_interval} if sync_interval else {}
+        self._interval = {"sync-interval": sync_interval} if sync_interval else {}
+        self.always_syncs = bool(re.fullmatch(r"0+ *[a-z]*", sync_interval.strip()))
         # These are headers because masters of earlier releases refuse fields that they do not know.
         self._read_headers = {"Cadastre-Sync-Tables": "true"} if sync_tables else {}
         self._list_headers = self._read_headers | {"Accept": ACCEPT} | ({"Accept-Encoding": "gzip"} if list_gzip else {})
         interval = header_value("sync_interval", sync_interval.strip())
         self._change_headers = self._read_headers | ({"Cadastre-Sync-Interval": interval} if interval else {})
+
+    @property
+    def _query(self) -> dict[str, str]:
+        return {"sync-interval": "0"} if _syncs.get() else self._interval
 
     def status(self, path: str, effect: Headers = NEUTRAL) -> Entry:
         """`effect` is from `savings`. By default, the status is a step of another call, and saves the store nothing."""

@@ -8,8 +8,9 @@ from contextlib import suppress
 from typing import Any, Callable, Optional
 
 from .endings import Closer, Ending, Failure
+from .exits import Outcome, is_success
 from .kinds import is_s3
-from .objects import error_code
+from .objects import error_code, has_own_stamp
 from .writing import Draft
 
 _LOG = logging.getLogger("cadastre_fsspec")
@@ -35,17 +36,18 @@ class _Upload:
         failure = self.ending.failure()
         exception = failure.exception if failure and failure.closer is Closer.FAILED_WRITER else None
         self._interrupted = exception is not None
-        self._unnoticed = isinstance(exception, GeneratorExit) or isinstance(exception, SystemExit) and not exception.code
+        self._unnoticed = isinstance(exception, GeneratorExit) or is_success(exception)
 
     def close(self, exception: Optional[BaseException]) -> None:
         """`exception` has ended the file's own `with` block."""
         if self.settled:
             return
         failure = self.ending.failure() if exception is None else Failure(exception, Closer.FAILED_WRITER)
+        outcome = self.ending.outcome_of_program()
         if failure and failure.closer is not Closer.PROGRAM:
             self.discard()
             _report_discarded(failure, self._path)
-        elif self.ending.is_after_failed_program() or sys.is_finalizing() and is_s3(self._draft.uri):
+        elif outcome is Outcome.FAILURE or sys.is_finalizing() and is_s3(self._draft.uri):
             self.discard()
             _LOG.warning("%s was not written, because the program ended without closing it", self._path)
         elif self._autocommit:
@@ -53,6 +55,8 @@ class _Upload:
             if failure:
                 _LOG.warning("%s was published, and may be incomplete, because the program closed it while it handled %s. "
                              "A `with` block keeps the old file after an exception", self._path, type(failure.exception).__name__)
+            elif outcome is Outcome.UNKNOWN:
+                _LOG.warning("%s was published at exit, and may be incomplete if the program has failed", self._path)
         else:
             self._end(self.out.close)
 
@@ -68,6 +72,16 @@ class _Upload:
             self._draft.publish()
 
     def _store_object(self) -> None:
+        try:
+            self._send_object()
+        except OSError as error:
+            # A repeated completion may no longer find its upload.
+            may_be_own = isinstance(error, FileExistsError) or error_code(error) in ("PreconditionFailed", "NoSuchUpload")
+            if not (self._draft.exclusive and not self._draft.is_move and may_be_own and has_own_stamp(self.out)):
+                raise
+            self.out.closed = True
+
+    def _send_object(self) -> None:
         out = self.out
         if out.tell() == 0:
             # For an empty file, s3fs leaves out the arguments of `open`, such as the encryption, and the condition.
@@ -129,7 +143,7 @@ def _report_discarded(failure: Failure, path: str) -> None:
     elif isinstance(exception, GeneratorExit):
         raise OSError(f"{path} was not written, because its generator was closed inside the `with` block. "
                       "If the file is complete then, catch GeneratorExit inside the block")
-    elif isinstance(exception, SystemExit) and not exception.code:
+    elif is_success(exception):
         _LOG.warning("%s was not written, because the program exited inside the `with` block", path)
 
 

@@ -3,6 +3,7 @@
 import errno
 import re
 import time
+import uuid
 import warnings
 from typing import Any
 from urllib.parse import parse_qsl, quote, unquote, urlencode, urlsplit
@@ -19,6 +20,7 @@ _RETENTION = ("ObjectLockMode", "ObjectLockRetainUntilDate")
 _KEPT_BY_COPY_OBJECT = ("CacheControl", "ContentDisposition", "ContentEncoding", "ContentLanguage", "ContentType", "Expires",
                         "Metadata")
 _MAX_COPY_OBJECT_BYTES = 5 << 30
+_STAMP = "cadastre-write"
 _MAX_PARTS = 10_000
 _PART_BYTES = 50 << 20
 
@@ -55,13 +57,39 @@ def with_acl(driver: Any, arguments: Arguments, options: dict[str, str]) -> Argu
     return arguments | {"ACL": acl for acl in _ACLS if acl.replace("-", "") == typed}
 
 
+def with_mount_options(driver: Any, arguments: Arguments, options: dict[str, str]) -> Arguments:
+    return with_acl(driver, with_encryption(driver, arguments, mount_encryption(options)), options)
+
+
+def with_stamp(driver: Any, arguments: Arguments) -> Arguments:
+    """Marks a conditional upload. If its response is lost, the library sends it again, and it then fails on its own object."""
+    metadata = (getattr(driver, "s3_additional_kwargs", {}) | arguments).get("Metadata") or {}
+    return arguments | {"Metadata": metadata | {_STAMP: uuid.uuid4().hex}}
+
+
+def has_own_stamp(file: Any) -> bool:
+    """Whether the store has the object of this file of s3fs. A writer that may not read it cannot tell."""
+    sent = file.s3_additional_kwargs
+    keys = {name: value for name, value in sent.items() if name.startswith("SSECustomer")}
+    try:
+        stored = file.fs.call_s3("head_object", Bucket=file.bucket, Key=file.key, **keys, **file.fs.req_kw).get("Metadata", {})
+    except (FileNotFoundError, PermissionError):
+        return False
+    return sent["Metadata"][_STAMP] in stored.values()
+
+
+def part_bytes(size: int, wanted: int = 0) -> int:
+    """The size of the parts of a multipart upload or copy, within S3's limit on their number."""
+    return max(wanted or _PART_BYTES, -(-size // _MAX_PARTS))
+
+
 def copy_object(driver: Any, path: str, size: int, uri: str, arguments: Arguments, whole: bool) -> None:
     """Copies within the store. Unless `whole` asks for one CopyObject, s3fs copies a large object in parts."""
     if whole or _parts_may_misread(driver, path, size):
         (bucket, key, _), (to_bucket, to_key, _) = driver.split_path(path), driver.split_path(uri)
         driver.call_s3("copy_object", arguments, Bucket=to_bucket, Key=to_key, CopySource={"Bucket": bucket, "Key": key})
     else:
-        driver.cp_file(path, uri, **{"block": max(_PART_BYTES, -(-size // _MAX_PARTS))} | arguments)
+        driver.cp_file(path, uri, **{"block": part_bytes(size)} | arguments)
 
 
 def _parts_may_misread(driver: Any, path: str, size: int) -> bool:

@@ -7,7 +7,7 @@ from typing import Any, Optional
 from fsspec import AbstractFileSystem
 from fsspec.implementations.local import LocalFileSystem
 
-from .paths import Paths, exact_destination, normalize, topmost
+from .paths import Paths, as_paths, exact_destination, normalize, topmost
 from .patterns import expand_to_remove, is_pattern, is_pattern_to_remove, pair_literally
 from .plans import LocalPath, Pairs
 
@@ -30,7 +30,7 @@ class _Recorder:
 
 def pair_copies(fs: AbstractFileSystem, method: str, sources: Any, targets: Any, recursive: bool, maxdepth: Optional[int]) -> Pairs:
     """`method` is "copy", "get" or "put". The result has every file and directory."""
-    sources, targets = (os.fspath(each) if isinstance(each, (str, os.PathLike)) else list(each) for each in (sources, targets))
+    sources, targets = as_paths(sources), as_paths(targets)
     if method != "put":
         is_directory = LocalFileSystem().isdir if method == "get" else fs.isdir
         sources, targets = pair_literally(fs, sources, targets, is_directory, recursive, maxdepth)

@@ -8,7 +8,7 @@ from typing import Any, Callable, Collection, Optional, Sequence
 
 from fsspec import AbstractFileSystem
 
-from .paths import Paths, exact_destination, normalize
+from .paths import Paths, as_list, exact_destination, normalize
 
 _ONE_CHARACTER = re.compile(r"\[[^*?[\]!]]")  # Such as [1]. It does not match [*], which is how glob.escape writes a star.
 _PLAIN_SET = re.compile(r"\[\w[\w-]*]")  # Versions of fsspec disagree about other sets, such as [!a] and [^a].
@@ -84,7 +84,7 @@ def is_pattern_to_remove(fs: AbstractFileSystem, path: str, also_removed: Collec
 
 def expand_to_remove(fs: AbstractFileSystem, paths: Paths) -> list[str]:
     """Replaces each pattern with its matches. A pattern without matches stays, as a name that does not exist."""
-    named = dict.fromkeys(map(normalize, paths if isinstance(paths, list) else [paths]))
+    named = dict.fromkeys(as_list(paths))
     return [match for path in named for match in (is_pattern_to_remove(fs, path, named) and fs.glob(path) or [path])]
 
 

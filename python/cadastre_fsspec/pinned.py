@@ -6,7 +6,7 @@ from fsspec.asyn import sync
 from s3fs.core import S3File, S3FileSystem, _error_wrapper
 from s3fs.utils import FileExpired
 
-from .versions import PINNED_OPTIONS, Resized, Span, Version, VersionFile
+from .versions import PINNED_OPTIONS, Fetched, Resized, Span, Version, VersionFile
 
 
 class _Resized(FileExpired, Resized):
@@ -47,8 +47,9 @@ def get(driver: Any, path: str, span: Optional[Span] = None, **conditions: str) 
 class PinnedFile(VersionFile, S3File):
     """The file of s3fs, for one version of an object."""
 
-    def __init__(self, driver: Any, path: str, listed: Version, look_up: Callable[[], Version], options: dict[str, Any]) -> None:
-        self._pin(path, listed, look_up)
+    def __init__(self, driver: Any, path: str, listed: Version, look_up: Callable[[], Version], options: dict[str, Any],
+                 first: Optional[Fetched] = None) -> None:
+        self._pin(path, listed, look_up, options, first)
         super().__init__(driver, path, "rb", block_size=options.get("block_size") or driver.default_block_size,
                          cache_type=options.get("cache_type") or driver.default_cache_type,
                          cache_options=options.get("cache_options"), requester_pays=bool(driver.req_kw),

@@ -1,9 +1,10 @@
 """State that belongs to one process. A forked child must use neither its parent's sockets nor a lock that was held at the fork."""
 
+import asyncio
 import os
 import threading
 from collections import deque
-from typing import Any
+from typing import Any, Optional
 
 from .operations import OperationIds
 
@@ -16,6 +17,19 @@ class Process:
         self.operation_ids = OperationIds()
         self.routing_seed = os.urandom(8)
         self.idle_connections: dict[Any, deque[Any]] = {}
+        self._loop: Optional[asyncio.AbstractEventLoop] = None
+        self._loop_lock = threading.RLock()
+
+    def driver_loop(self) -> asyncio.AbstractEventLoop:
+        """The event loop of the asynchronous drivers. fsspec's own is blocked while `fsspec.generic` calls this file system."""
+        with self._loop_lock:
+            if not self._loop:
+                loop, running = asyncio.new_event_loop(), threading.Event()
+                loop.call_soon(running.set)
+                threading.Thread(target=loop.run_forever, name="cadastre-drivers", daemon=True).start()
+                running.wait()  # The loop's repr, which shows that, is in the key of fsspec's instance cache.
+                self._loop = loop
+            return self._loop
 
 
 _by_pid: dict[int, Process] = {}

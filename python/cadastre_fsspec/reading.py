@@ -7,11 +7,13 @@ from functools import partial
 from importlib import import_module
 from typing import Any, Callable, Optional, TypeVar
 
+from .errors import Unreachable
 from .kinds import is_azure, is_s3
 from .links import check_target
 from .namespace import Entry, Namespace
-from .stores import Drivers, outside_mounts
-from .versions import Resized, Version, get_listed
+from .opening import RecentChecks, first_span
+from .stores import Drivers, is_s3fs, outside_mounts
+from .versions import Fetched, Resized, Version, get_listed
 from .workers import concurrently
 
 T = TypeVar("T")
@@ -35,37 +37,43 @@ class Reader:
         self._checks_length = checks_length
         self._sizes_are_cached = sizes_are_cached
         self._commit_wait_seconds = commit_wait_seconds
+        self._recent = RecentChecks()
 
     def open(self, entry: Entry, options: dict[str, Any], whole: bool = False) -> Any:
-        """Fails if the size has changed, unless the caller reads the `whole` file. Others may have split it by its listed size.
+        """Fails if the file is gone, or if its size has changed and the caller does not read the `whole` file.
 
-        For an object, that is usually the failure of the first read.
+        Other callers may have split it by its listed size.
         """
-        if not (whole or self._checks_length) or options.get("size") not in (None, entry["size"]):
+        if not self._checks_length and is_azure(entry.get("storeUri", "")):
+            return self._open_checked(entry, options | {"may_grow": True}, whole)
+        if options.get("size") not in (None, entry["size"]) or not (located := self._locate_listed(entry, options)):
             return self._open_checked(entry, options, whole)
-        if entry["size"] and (located := self._locate_listed(entry, options)):  # An empty object has no range to get.
-            protocol, driver, path, listed = located
+        protocol, driver, path, listed = located
 
-            def look_up() -> Version:
-                with self._open_checked(entry, {"cache_type": "none"}, whole) as now:
-                    return Version(now.size, now.details.get("ETag", ""))
+        def look_up() -> Version:
+            with self._open_checked(entry, {"cache_type": "none", "size": options.get("size")}, whole) as now:
+                version = Version(now.size, now.details.get("ETag", ""))
+            self._recent.add(entry["storeUri"], version)
+            return version
 
+        span = first_span(driver, path, listed.size, options, whole)
+        if span and (part := get_listed(partial(protocol.get, driver, path), span, listed)):
+            return protocol.PinnedFile(driver, path, listed, look_up, options, first=Fetched(span[0], *part))
+        if not span and listed.size and self._checks_length:
             with suppress(Resized):  # Some caches read when the file opens.
-                opened = protocol.PinnedFile(driver, path, listed, look_up, options)
-                if whole:  # A copy must fail before it creates its target.
-                    opened.read(1)
-                    opened.seek(0)
-                return opened
-        return self._open_checked(entry, options, whole)
+                checked = self._recent.find(entry["storeUri"], listed) or look_up()
+                return protocol.PinnedFile(driver, path, checked, look_up, options)
+        found = look_up()
+        return protocol.PinnedFile(driver, path, found, look_up, options, first=Fetched(0, b"", found))
 
     def _locate_listed(self, entry: Entry, options: dict[str, Any]) -> Optional[tuple[Any, Any, str, Version]]:
         """The module that sends the GETs, the driver, its path and the entry's version, if a GET can verify that."""
-        if not (etag := self._etag(readable(entry))):
+        if not (etag := self.etag(readable(entry))):
             return None
         driver, path = self._drivers.locate(entry["storeUri"])
         if is_azure(entry["storeUri"]):
             protocol = import_module(".blobs", __package__)
-        elif any(base.__module__.startswith("s3fs.") for base in type(driver).__mro__):
+        elif is_s3fs(type(driver)):
             protocol = import_module(".pinned", __package__)
         else:
             return None
@@ -74,13 +82,13 @@ class Reader:
     def _is_object(self, file: Entry) -> bool:
         return self._namespace.kinds.is_object(file["storeUri"])
 
-    def _etag(self, file: Entry) -> str:
+    def etag(self, file: Entry) -> str:
         """The fingerprint of an object is SIZE-ETAG. Empty for other files."""
         return str(file.get("fingerprint", "")).partition("-")[2] if self._is_object(file) else ""
 
     def _open_checked(self, entry: Entry, options: dict[str, Any], whole: bool) -> Any:
         """Looks the file up in its store."""
-        checked = self._checks_length and not whole
+        checked = self._checks_length and not whole and not options.get("version_id")
         planned = options.get("size")
         # With a size from the caller, s3fs would neither look the object up nor pin its ETag.
         options = {name: value for name, value in options.items() if name != "size"}
@@ -91,10 +99,10 @@ class Reader:
                 opened = on_failure.enter_context(driver.open(path, "rb", **options))
                 size = getattr(opened, "size", None)
                 size = size if isinstance(size, int) else driver.size(path)
-                etag = opened.details.get("ETag", "").strip('"') if self._etag(file) else ""
+                etag = opened.details.get("ETag", "").strip('"') if self.etag(file) else ""
                 if checked and _is_stale(file, size):
                     self._check_replaced_by_cluster(file)
-                elif _is_stale(file, size) or not etag.startswith(self._etag(file)):
+                elif _is_stale(file, size) or not etag.startswith(self.etag(file)):
                     self._namespace.try_refresh(file["name"])
                 if checked and planned not in (None, size) and file["type"] == "file":
                     raise _replaced(file, planned, size)
@@ -135,6 +143,8 @@ class Reader:
                 self._namespace.try_refresh(file["name"])
             return data
 
+        if options.get("version_id"):  # The entry describes another version.
+            return bytes(self.in_driver(entry, "cat_file", start=start, end=end, **options))
         if start is None and end is None:
             return self.in_store(entry, whole)
         first, last, _ = slice(start, end).indices(entry["size"])
@@ -143,6 +153,13 @@ class Reader:
             if part := get_listed(partial(protocol.get, driver, path), (first, last), listed):
                 return part[0]
         return self._read_range(entry, self._size_in_store(entry, options), start, end, options)
+
+    def in_driver(self, entry: Entry, method: str, **options: Any) -> Any:
+        """Calls a method that only the store's driver can answer."""
+        driver, path = self._drivers.locate(readable(entry)["storeUri"])
+        if not is_s3(entry["storeUri"]):
+            raise NotImplementedError(f"{entry['name']} is not in an S3 bucket, which this call of `{method}` needs")
+        return getattr(driver, method)(path, **options)
 
     def _read_object(self, file: Entry) -> Optional[bytes]:
         """s3fs would send a HEAD first, and would not notice if the parts of a large object were of two versions."""
@@ -178,14 +195,18 @@ class Reader:
 
     def in_store(self, entry: Entry, attempt: Callable[[Any, str, Entry], T]) -> T:
         """Runs `attempt` with the driver, its path and the entry. Repeats it if the store lacks a file that still exists."""
-        for _ in range(_MAX_ATTEMPTS - 1):
+        for attempts in range(_MAX_ATTEMPTS):
             try:
                 return attempt(*self._drivers.locate(readable(entry)["storeUri"]), entry)
-            except FileNotFoundError:
-                if is_absent(entry) or not (refreshed := self._namespace.refresh(entry["name"])):
+            except (FileNotFoundError, NotADirectoryError) as error:
+                # With a stale reason, the masters miss the file too, and only a guard keeps its entry.
+                if is_absent(entry) or not (refreshed := self._namespace.refresh(entry["name"])) or refreshed.get("staleReason"):
                     raise
-                entry = refreshed
-        return attempt(*self._drivers.locate(readable(entry)["storeUri"]), entry)
+                missing, unchanged, entry = error, refreshed["changeIndex"] == entry.get("changeIndex"), refreshed
+                if attempts and unchanged:
+                    break
+        raise Unreachable(f"The cluster has just found {entry['name']} in its store, but this host does not find "
+                          f"{entry['storeUri']}: {missing}. Check this host's mounts, and the driver's endpoint") from missing
 
 
 def check_complete(entry: Entry) -> None:

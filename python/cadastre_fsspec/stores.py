@@ -2,6 +2,7 @@
 
 import re
 import sys
+from contextlib import suppress
 from functools import partial
 from typing import Any, NamedTuple, Optional
 
@@ -10,6 +11,7 @@ from fsspec import get_filesystem_class
 from .buckets import BucketSettings
 from .calls import Calls
 from .kinds import is_azure, is_s3
+from .process import this_process
 
 MIN_S3FS = "2022.11.0"  # As in pyproject.toml.
 is_object = is_s3  # Its name in release 0.3.0.
@@ -52,9 +54,9 @@ class Drivers:
         options: dict[str, Any] = {"use_listings_cache": False}
         options |= driver._get_kwargs_from_urls(uri)
         options |= self._options.get(scheme, self._options.get("s3", {}) if is_s3(uri) else {})
-        if self._buckets and any(base.__module__.startswith("s3fs.") for base in driver.__mro__):
+        if self._buckets and is_s3fs(driver):
             options = self._buckets.complete(rest.partition("/")[0], options)
-        return driver(**options)
+        return new_driver(driver, options)
 
     def _blobs(self, scheme: str, host: str) -> Any:
         try:
@@ -66,6 +68,21 @@ class Drivers:
     def share_endpoint(self, uri: str, other: str) -> bool:
         """Whether one request can copy between two objects."""
         return not self._buckets or self._buckets.share_endpoint(uri.split("/")[2], other.split("/")[2])
+
+
+def new_driver(kind: Any, options: dict[str, Any]) -> Any:
+    """An asynchronous driver runs on this package's event loop, unless the options name one."""
+    if not kind.async_impl or options.get("loop"):
+        return kind(**options)
+    with suppress(RuntimeError):  # No thread can start while the interpreter exits, but that of fsspec may be running.
+        options = options | {"asynchronous": False, "loop": this_process().driver_loop()}
+    driver = kind(**options)
+    driver.storage_options.pop("loop", None)  # A loop cannot be pickled.
+    return driver
+
+
+def is_s3fs(kind: type) -> bool:
+    return any(base.__module__.startswith("s3fs.") for base in kind.__mro__)
 
 
 def _check_s3fs(driver: type) -> None:

@@ -14,6 +14,7 @@ from itertools import groupby
 from typing import IO, Any, Iterator, Optional
 
 from .attributes import inherit_in_cluster
+from .bulk import in_stages
 from .calls import outside_call
 from .downloads import local_target
 from .errors import Refusal, code_of
@@ -27,20 +28,31 @@ from .objects import Arguments, Original, copy_object, error_code, mount_encrypt
 from .paths import is_job_marker
 from .plans import LocalPath, Pairs, Plan, same_file
 from .reading import Reader, check_complete, readable
-from .stores import Drivers
-from .workers import check_not_interrupted, concurrently
+from .stores import Drivers, local_path
+from .versions import VersionFile
+from .workers import await_turn, check_not_interrupted, concurrently, is_concurrent
 from .writing import Writer, is_listed, temporary_beside
 
 _BLOCK_BYTES = 4 << 20
 
 
-def copy_bytes(source: IO[bytes], target: Any, callback: Any = None) -> None:
-    while data := source.read(_BLOCK_BYTES):
+def copy_bytes(source: IO[bytes], target: Any, callback: Any = None, workers: Optional[int] = None) -> None:
+    """`workers` limits the concurrent requests for a large object; by default, its driver does."""
+    blocks = iter(lambda: source.read(_BLOCK_BYTES), b"")
+    if isinstance(source, VersionFile) and source.size > source.blocksize:
+        blocks = source.blocks(1 if is_concurrent() else workers or getattr(source.fs, "max_concurrency", 1))
+    for data in blocks:
         check_not_interrupted()
         target.write(data)
         if callback:
             with outside_call():
                 callback.relative_update(len(data))
+
+
+def keep_order(namespace: Namespace, target: str) -> None:
+    """Call this before a file is published. On a disk, the order of a call's files costs no round trip to a store."""
+    if is_concurrent() and (isinstance(target, LocalPath) or local_path(namespace.mounts().find_uri(target) or "")):
+        await_turn()
 
 
 class Copier:
@@ -63,6 +75,7 @@ class Copier:
         self.check([(entry["name"], target)])
         with local_target(target) as out:
             yield out
+            keep_order(self._namespace, target)
 
     @contextmanager
     def upload(self, source: LocalPath, target: str) -> Iterator[IO[bytes]]:
@@ -104,6 +117,7 @@ class Copier:
                     if deferred is not None:
                         deferred.append(new)
                     copy_bytes(old, new)
+                    keep_order(self._namespace, target)
         if "Tagging" in options and not tagged_by_caller:
             copy = self._namespace.status(target)
             self._reader.in_store(copy, lambda driver, path, file: restore_tags(driver, path, options["Tagging"]))
@@ -161,21 +175,27 @@ class Mover:
         self._overwrite = overwrite
         self._excluded = ExcludedTargets()
 
-    def move(self, pairs: Pairs, maxdepth: Optional[int]) -> None:
+    def move(self, pairs: Pairs, maxdepth: Optional[int], is_list: bool = False) -> None:
         """Merges a directory into an existing one. Entries more than `maxdepth` levels below a source stay there."""
         pairs = list(dict.fromkeys(pairs))
-        self._move_all(pairs, self._copier.check(pairs, moving=True), maxdepth)
+        self._move_all(pairs, self._copier.check(pairs, moving=True), maxdepth, pairs[-1] if pairs and is_list else None)
         self._excluded.report()
 
-    def _move_all(self, pairs: Pairs, plan: Plan, maxdepth: Optional[int]) -> None:
+    def _move_all(self, pairs: Pairs, plan: Plan, maxdepth: Optional[int], manifest: Optional[tuple[str, str]] = None) -> None:
         """Consecutive files move concurrently. Anything else waits for them, so a missing source stops the call there."""
         known = {} if plan.is_ordered or len(pairs) < 2 else self._namespace.statuses([source for source, _ in pairs])
         if known and self._workers > 1:
-            pairs = sorted(pairs, key=lambda pair: is_job_marker(pair[0]))
+            pairs = [pair for stage in in_stages(pairs) for pair in stage]
         files = {source: entry for source, entry in known.items()
                  if entry and entry["type"] == "file" and not entry["incomplete"] and not is_job_marker(source)}
 
         def move(pair: tuple[str, str]) -> None:
+            if pair == pairs[-1]:
+                await_turn()
+            if plan.mounts.point(pair[0]) == plan.mounts.point(pair[1]):
+                keep_order(self._namespace, pair[1])
+            if self._excluded.withholds(pair[0], pair == manifest):
+                return
             with self._excluded.collect(pair[0]):
                 self._move(*pair, maxdepth, files.get(pair[0]))
 
@@ -183,7 +203,7 @@ class Mover:
             concurrently(move, list(run), self._workers if are_files else 1)
 
     def _move(self, source: str, target: str, maxdepth: Optional[int], known: Optional[Entry]) -> None:
-        entry = known or self._namespace.status(source)
+        entry = known or self._namespace.lookup(source) or self._namespace.refresh(source) or self._namespace.status(source)
         check_complete(entry)
         if source == target:
             return
@@ -203,14 +223,18 @@ class Mover:
     def _rename(self, source: str, target: str) -> None:
         try:
             self._namespace.change("rename", source=source, destination=target, overwrite=self._overwrite)
+            return
+        except FileExistsError:
+            if self._namespace.refresh(target):
+                raise
         except FileNotFoundError:
             if not self._namespace.kind(source):
                 raise
             self._namespace.create("mkdir", posixpath.dirname(target))
-            self._namespace.change("rename", source=source, destination=target, overwrite=self._overwrite)
+        self._namespace.change("rename", source=source, destination=target, overwrite=self._overwrite)
 
     def _move_in_steps(self, source: str, target: str) -> None:
-        if not self._overwrite and self._namespace.kind(target):
+        if not self._overwrite and self._namespace.kind(target) and self._namespace.refresh(target):
             raise FileExistsError(f"File exists: {target}")
         if not (entry := self._namespace.refresh(source)):
             raise FileNotFoundError(f"No such file or directory: {source}")

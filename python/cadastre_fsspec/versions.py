@@ -1,15 +1,16 @@
-"""Reads one version of an object without a HEAD. The response to each GET shows the object's size and ETag, and so verifies it.
+"""Reads one version of an object. The response to each GET shows the object's size and ETag, and so verifies it.
 
 That also holds in a store that ignores If-Match. pinned.py sends the requests to S3, and blobs.py those to Azure.
 """
 
 import threading
-from typing import Any, Callable, NamedTuple, Optional
+from typing import Any, Callable, Iterator, NamedTuple, Optional
 
 from fsspec.caching import ReadAheadCache
 from fsspec.spec import AbstractBufferedFile
 
 from .objects import error_code
+from .workers import concurrently
 
 Span = tuple[int, int]  # The first offset, and the one after the last.
 PINNED_OPTIONS = {"block_size", "cache_options", "cache_type", "fill_cache", "size"}
@@ -23,7 +24,15 @@ class Version(NamedTuple):
 
     def is_listed_as(self, listed: "Version") -> bool:
         """An entry has no quotes, and only the start of a very long ETag."""
-        return self.size == listed.size and self.etag.strip('"').startswith(listed.etag)
+        return self.size == listed.size and self.etag.strip('"').startswith(listed.etag.strip('"'))
+
+
+class Fetched(NamedTuple):
+    """Bytes of a version, from an offset on."""
+
+    start: int
+    data: bytes
+    version: Version
 
 
 class Resized(OSError):
@@ -48,11 +57,14 @@ class VersionFile(AbstractBufferedFile):
 
     size: int
 
-    def _pin(self, path: str, listed: Version, look_up: Callable[[], Version]) -> None:
-        """Must run before the constructor of fsspec's file, which may read."""
+    def _pin(self, path: str, listed: Version, look_up: Callable[[], Version], options: dict[str, Any],
+             first: Optional[Fetched]) -> None:
+        """Must run before the constructor of fsspec's file, which may read. `first` is a response that has verified the version."""
+        self._options = options
+        self._first = first
         self._listed = listed
         self._look_up = look_up
-        self._verified: Optional[Version] = None
+        self._verified: Optional[Version] = first.version if first else None
         self._lock = threading.Lock()
         self._details: Optional[dict[str, Any]] = {"name": path, "size": listed.size, "type": "file"}
 
@@ -69,6 +81,8 @@ class VersionFile(AbstractBufferedFile):
     def _fetch_range(self, start: int, end: int) -> bytes:
         if start >= end:
             return b""
+        if (kept := self._first) and kept.start <= start and min(end, self.size) <= kept.start + len(kept.data):
+            return kept.data[start - kept.start:end - kept.start]
         with self._lock:
             if not self._verified and (first := get_listed(self._get, (start, end), self._listed)):
                 data, self._verified = first
@@ -106,19 +120,37 @@ class VersionFile(AbstractBufferedFile):
             self.cache = ReadAheadCache(self.blocksize, self._fetch_range, self.size)
         return bytes(super().read(length))
 
+    def blocks(self, workers: int) -> Iterator[bytes]:
+        """The rest of the file, of which `workers` blocks are requested concurrently."""
+        yield self.read(self.blocksize)
+        starts = range(self.loc, self.size, self.blocksize)
+        for index in range(0, len(starts), workers):
+            yield from concurrently(lambda start: self._fetch_range(start, min(self.size, start + self.blocksize)),
+                                    starts[index:index + workers], workers)
+
+    def close(self) -> None:
+        self._first = None
+        super().close()
+
     def __hash__(self) -> int:
         return hash((self.path, self._listed))
 
     def __reduce__(self) -> Any:
-        self._verify()
-        return _reopen, (self.fs, self.path, self.blocksize, self.loc)
+        return _unpickle, (type(self), self.fs, self.path, self._verified or self._listed, self._options, self.loc)
 
 
 def _bare(etag: str) -> str:
     return etag.removeprefix("W/").strip('"')
 
 
+def _unpickle(kind: Any, driver: Any, path: str, version: Version, options: dict[str, Any], position: int) -> Any:
+    file = kind(driver, path, version, lambda: version, options, first=Fetched(0, b"", version))
+    file.seek(position)
+    return file
+
+
 def _reopen(driver: Any, path: str, block_size: int, position: int) -> Any:
+    """The pickles of release 0.4.0 name this function."""
     file = driver.open(path, "rb", block_size=block_size)
     file.seek(position)
     return file

@@ -2,8 +2,11 @@
 
 from contextlib import suppress
 from contextvars import ContextVar, copy_context
-from threading import Event, Lock, Thread
+from functools import partial
+from threading import Condition, Event, Thread
 from typing import Any, Callable, Optional, Sequence, TypeVar
+
+from .calls import turn
 
 T = TypeVar("T")
 R = TypeVar("R")
@@ -12,13 +15,24 @@ _interrupted: ContextVar[Optional[Event]] = ContextVar("interrupted", default=No
 
 
 class _Abandoned(BaseException):
-    """The call that this thread works for was interrupted."""
+    """The call that this thread works for was interrupted, or an earlier item has failed."""
 
 
 def check_not_interrupted() -> None:
     """Call this between the blocks of a transfer. Only the main thread receives KeyboardInterrupt."""
     if (event := _interrupted.get()) and event.is_set():
         raise _Abandoned()
+
+
+def is_concurrent() -> bool:
+    """Whether this thread works on one of several items."""
+    return turn.get() is not None
+
+
+def await_turn() -> None:
+    """Returns when all items before this thread's have succeeded. Abandons the item if one of them fails."""
+    if wait := turn.get():
+        wait()
 
 
 def worker_count(batch_size: Optional[int]) -> int:
@@ -38,22 +52,37 @@ def concurrently(work: Callable[[T], R], items: Sequence[T], workers: int = _DEF
     results: list[Any] = [None] * len(items)
     failures: dict[int, BaseException] = {}
     waiting = iter(range(len(items)))
-    lock, interrupted = Lock(), Event()
+    running: set[int] = set()
+    ended, interrupted = Condition(), Event()
 
     def take() -> Optional[int]:
-        with lock:
-            return None if failures or interrupted.is_set() else next(waiting, None)
+        with ended:
+            index = None if failures or interrupted.is_set() else next(waiting, None)
+            if index is not None:
+                running.add(index)
+            return index
+
+    def await_earlier(index: int) -> None:
+        with ended:
+            ended.wait_for(lambda: min(running) == index or interrupted.is_set())
+            if interrupted.is_set() or min(failures, default=index) < index:
+                raise _Abandoned()
 
     def run() -> None:
         _interrupted.set(interrupted)
         while (index := take()) is not None:
             try:
-                results[index] = work(items[index])
+                turn.set(partial(await_earlier, index))
+                with suppress(_Abandoned):
+                    results[index] = work(items[index])
             except BaseException as error:
-                if not isinstance(error, _Abandoned):
+                with ended:
                     failures[index] = error
                 if not isinstance(error, Exception):
                     interrupted.set()
+            with ended:
+                running.remove(index)
+                ended.notify_all()
 
     threads: list[Thread] = []
     try:
@@ -66,7 +95,9 @@ def concurrently(work: Callable[[T], R], items: Sequence[T], workers: int = _DEF
         for thread in threads:
             thread.join()
     except BaseException:
-        interrupted.set()
+        with ended:
+            interrupted.set()
+            ended.notify_all()
         for thread in threads:
             thread.join()
         raise

@@ -20,7 +20,7 @@ from .errors import NoAnswer, code_of
 from .kinds import is_s3
 from .moved import keep_time_in_cluster, keep_time_on_disk, keep_xattrs
 from .namespace import Entry, Namespace
-from .objects import mount_encryption, with_acl, with_encryption
+from .objects import with_mount_options, with_stamp
 from .stores import Drivers, local_path, outside_mounts
 
 _TEMPORARY = re.compile(r".*/\.cadastre-[0-9a-f-]{36}\.tmp")
@@ -59,6 +59,7 @@ class Draft:
         self.uri: str = created.get("storeUri", "")
         self._original = original
         self._moved = original if original and original["name"] != destination else None
+        self.is_move = bool(self._moved)  # Its object must keep exactly the metadata of the original.
         self._local_file: Optional[os.stat_result] = None
         self._stored = False  # Whether this writer has made a file in the store that `withdraw` must remove.
         self.is_in_store: Callable[[], bool] = lambda: True  # Asks the writer's own driver for the object.
@@ -196,7 +197,7 @@ class Writer:
              original: Optional[Entry] = None) -> tuple[Draft, Any]:
         """Returns the draft and the driver's open file. Without `autocommit` nothing appears at `path` before `publish`."""
         if not autocommit and not is_s3(self._namespace.mounts().uri(path)):
-            if exclusive and self._namespace.kind(path):
+            if exclusive and self._namespace.kind(path) and self._namespace.refresh(path):
                 raise FileExistsError(f"File exists: {path}")
             return self._open_draft(self._draft_beside(path, exclusive, original), autocommit, options)
         draft = self._draft(path, exclusive, original)
@@ -212,6 +213,11 @@ class Writer:
 
     def _draft(self, path: str, exclusive: bool, original: Optional[Entry]) -> Draft:
         if exclusive:
+            try:
+                return self._create(path, path, exclusive, original)
+            except FileExistsError:
+                if self._namespace.refresh(path):  # Another program may have deleted the file, as it does with a lock.
+                    raise
             return self._create(path, path, exclusive, original)
         call = self._namespace.calls.running()
         begun: Optional[Draft] = call.values.get(BATCH, {}).pop(path, None) if call and not original else None
@@ -262,12 +268,11 @@ class Writer:
         # Not `open`, which would add the file to the driver's own transaction.
         options = options | {"autocommit": autocommit or not is_s3(draft.uri)}
         if is_s3(draft.uri):
-            of_mount = self._namespace.mounts().options(draft.destination)
-            options = with_acl(driver, with_encryption(driver, options, mount_encryption(of_mount)), of_mount)
+            options = with_mount_options(driver, options, self._namespace.mounts().options(draft.destination))
             if acl := options.get("acl") or options.get("ACL"):  # s3fs uses one spelling or the other, by version and file size.
                 options |= {"acl": acl, "ACL": acl}
             if draft.exclusive:  # Old versions of s3fs have no mode "xb", or ignore it for small files.
-                options["IfNoneMatch"] = "*"
+                options = (options if draft.is_move else with_stamp(driver, options)) | {"IfNoneMatch": "*"}
         return driver._open(path, "wb", **options)
 
     def upload(self, path: str, send: Callable[[str], None], original: Optional[Entry]) -> None:

@@ -7,9 +7,12 @@ MEMORY_S3_ENDPOINT      a bucket with tags, locks and encryption. /memory, /memo
                         bucket name) all mount its prefix `root`
 """
 
+import json
 import os
 import uuid
 from collections import Counter
+from pathlib import Path
+from tempfile import TemporaryDirectory
 from typing import Any, NamedTuple
 
 import fsspec
@@ -19,8 +22,18 @@ from cadastre_fsspec import CadastreFileSystem
 from cadastre_fsspec.masters import Masters
 
 fsspec.register_implementation("cadastre", CadastreFileSystem, clobber=True)
+if "endpoint_url" in fsspec.config.conf.get("s3", {}) and fsspec.__version__ < "2023.3":  # That s3fs lacks the option.
+    os.environ["FSSPEC_CONFIG_DIR"] = (_configuration := TemporaryDirectory()).name  # For child processes.
+    fsspec.config.conf["s3"] = {"client_kwargs": {"endpoint_url": os.environ.pop("FSSPEC_S3_ENDPOINT_URL")}}
+    Path(_configuration.name, "s3.json").write_text(json.dumps(fsspec.config.conf))
 
 S3Calls = list[tuple[str, dict[str, Any], Any]]
+
+
+def needs_s3fs(version: str) -> Any:
+    """Marks a test of a feature that older versions of s3fs, or of its fsspec and botocore, lack."""
+    installed, needed = ([int(number) for number in text.split(".")[:2]] for text in (fsspec.__version__, version))
+    return pytest.mark.skipif(installed < needed, reason=f"needs s3fs {version}")
 
 
 class Place(NamedTuple):
@@ -55,8 +68,16 @@ def local(fs: CadastreFileSystem) -> Place:
 
 
 @pytest.fixture
-def bucket(fs: CadastreFileSystem) -> Place:
-    return new_place(fs, "/bucket")
+def bucket(options: dict[str, Any]) -> Place:
+    return new_place(CadastreFileSystem(**options), "/bucket")
+
+
+@pytest.fixture(params=["cadastre", "s3"])
+def url(request: Any, bucket: Place, options: dict[str, Any], monkeypatch: pytest.MonkeyPatch) -> str:
+    """The URL of `bucket` for each driver. It needs no options."""
+    monkeypatch.setitem(fsspec.config.conf, "cadastre", options)
+    monkeypatch.setitem(fsspec.config.conf["s3"], "use_listings_cache", False)
+    return f"cadastre://{bucket.path}" if request.param == "cadastre" else f"s3://{bucket.store_path}"
 
 
 @pytest.fixture(params=["/local", pytest.param("/bucket", marks=pytest.mark.s3)])

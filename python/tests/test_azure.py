@@ -38,6 +38,9 @@ class Container:
         CadastreFileSystem(**self._fs.storage_options, sync_interval=0).find(self.path)
         return f"{self.path}/{name}"
 
+    def append(self, name: str, data: bytes) -> None:
+        self._client.get_blob_client(f"{self._prefix}/{name}").append_block(data)
+
     def delete(self, name: str) -> None:
         self._client.delete_blob(f"{self._prefix}/{name}")
 
@@ -147,6 +150,24 @@ def test_an_open_file_can_be_pickled(fs: CadastreFileSystem, container: Containe
     with fs.open(container.load("f", b"data")) as file:
         file.seek(2)
         assert pickle.loads(pickle.dumps(file)).read() == b"ta"
+
+
+def test_an_append_blob_is_read_while_it_grows_but_not_after_a_replacement(fs: CadastreFileSystem, container: Container) -> None:
+    path = container.load("log", b"first", blob_type="AppendBlob")
+    with CadastreFileSystem(**fs.storage_options, length_check=False).open(path, cache_type="none") as file:
+        container.append("log", b"second")
+        assert pickle.loads(pickle.dumps(file)).read() == b"first"
+        container.delete("log")
+        container.write("log", b"another log")
+        with pytest.raises(OSError, match="was replaced"):
+            file.read()
+
+
+def test_the_host_of_a_zone_is_kept() -> None:
+    from cadastre_fsspec.blobs import Blobs
+
+    driver = Blobs("acct.z12.dfs.storage.example", {"sas_token": "sig=unused"})
+    assert driver.adlfs.service_client.primary_hostname == "acct.z12.blob.storage.example"
 
 
 def test_changes_are_refused_without_a_request(fs: CadastreFileSystem, container: Container, methods: list[str]) -> None:

@@ -126,6 +126,44 @@ def test_the_marker_of_a_job_is_written_last(fs: CadastreFileSystem, place: Plac
     assert seen_by_marker == sorted(paths(place))
 
 
+def transfer(fs: CadastreFileSystem, method: str, place: Place, scratch: Path, names: list[str]) -> None:
+    """Writes to `out/NAME` in this order."""
+    sources, targets = ([f"{place.path}/{directory}/{name}" for name in names] for directory in ("in", "out"))
+    if method == "pipe":
+        fs.pipe(dict.fromkeys(targets, b"new"))
+    else:
+        fill(fs, place, *("in/" + name for name in names))
+        if method == "put":
+            fs.get(sources, sources := [str(scratch / name) for name in names])
+        getattr(fs, method)(sources, targets)
+
+
+@pytest.mark.parametrize("method", ["pipe", "put", "copy", "mv"])
+def test_the_last_file_is_not_written_after_another_has_failed(fs: CadastreFileSystem, place: Place, tmp_path: Path,
+                                                               method: str) -> None:
+    fill(fs, place, "out/fails/in the way", "out/later", "out/manifest")
+    with pytest.raises(OSError):
+        transfer(fs, method, place, tmp_path, ["first", "fails", "later", "manifest"])
+    files = files_in(fs, place)
+    assert "out/first" in files and files["out/manifest"] == "out/manifest"
+    assert files["out/later"] == "out/later" or "s3" in place.store.protocol  # A disk keeps the whole order.
+
+
+def test_no_download_is_published_after_an_earlier_one_has_failed(fs: CadastreFileSystem, place: Place, tmp_path: Path) -> None:
+    fill(fs, place, *"abcd")
+    place.store.rm_file(place.store_path + "/b")
+    with pytest.raises(FileNotFoundError):
+        fs.get([f"{place.path}/{name}" for name in "abcd"], [tmp_path / name for name in "abcd"])
+    assert [file.name for file in tmp_path.iterdir()] == ["a"]
+
+
+def test_a_transaction_publishes_in_the_order_of_the_call(fs: CadastreFileSystem, local: Place) -> None:
+    order = [*paths(local, "table/"), local.path + "/table/_SUCCESS", local.path + "/manifest"]
+    with fs.transaction:
+        fs.pipe(dict.fromkeys(order, b""))
+        assert [file.path for file in fs.transaction.files] == order
+
+
 def test_a_move_that_fails_leaves_the_marker_of_a_job(fs: CadastreFileSystem, place: Place) -> None:
     fill(fs, place, "a/_SUCCESS", "a/part-0", "a/part-1", "b/part-1/in the way")
     sources: list[Any] = [f"{place.path}/a/{name}" for name in ("_SUCCESS", "part-0", "part-1")]
@@ -198,11 +236,11 @@ def test_a_file_that_a_partial_batch_has_kept_is_not_deleted_afterwards(fs: Cada
                                   lambda fs, names, top: fs.pipe(dict.fromkeys(names, b""))])
 def test_files_are_handled_at_the_same_time(fs: CadastreFileSystem, local: Place, tmp_path: Path, monkeypatch: pytest.MonkeyPatch,
                                             call: Callable[[CadastreFileSystem, list[str], str], Any]) -> None:
-    fill(fs, local, "a", "b", "c")
+    fill(fs, local, "a", "b", "c", "last")
     together = threading.Barrier(3, timeout=30)
     for name in ("cat_file", "get_file", "_delete", "cp_file", "pipe_file"):
-        monkeypatch.setattr(CadastreFileSystem, name, lambda *arguments, **options: together.wait())
-    call(fs, [f"{local.path}/{name}" for name in "abc"], str(tmp_path))
+        monkeypatch.setattr(CadastreFileSystem, name, lambda self, path, *more, **options: path.endswith("last") or together.wait())
+    call(fs, [f"{local.path}/{name}" for name in ("a", "b", "c", "last")], str(tmp_path))
     assert not together.broken
 
 

@@ -424,6 +424,34 @@ main()""")
     assert errors.count("was not written") == 2
 
 
+@pytest.mark.parametrize("end, published", [("sys.exit(0)", True), ("sys.exit()", True), ("sys.exit(1)", False),
+                                            ("next(iter([]))", False)])
+def test_a_script_that_exits_with_success_writes_the_files_that_it_has_others_close(
+        fs: CadastreFileSystem, place: Place, end: str, published: bool) -> None:
+    errors = run(f"""
+import atexit, contextlib, sys
+from cadastre_fsspec import CadastreFileSystem
+fs = CadastreFileSystem(**{fs.storage_options})
+fs.touch("{place.path}/started")
+atexit.register((stack := contextlib.ExitStack()).close)
+stack.enter_context(fs.open("{place.path}/at exit", "w")).write("new")
+with contextlib.closing(fs.open("{place.path}/closing", "w")) as file:
+    file.write("new")
+    {end}""")
+    assert files_in(fs, place) == {"started": ""} | ({"at exit": "new", "closing": "new"} if published else {}), errors
+
+
+def test_the_end_of_an_iterator_is_no_failure(fs: CadastreFileSystem, local: Place, caplog: pytest.LogCaptureFixture) -> None:
+    stack, rows = ExitStack(), iter("ab")
+    file = stack.enter_context(fs.open(local.path + "/rows", "w"))
+    try:
+        while True:
+            file.write(next(rows))
+    except StopIteration:
+        stack.close()
+    assert files_in(fs, local) == {"rows": "ab"} and not caplog.text
+
+
 @pytest.mark.s3
 def test_an_upload_that_is_open_at_exit_is_reported_and_does_not_hang(fs: CadastreFileSystem, bucket: Place) -> None:
     assert "/a was not written" in run_without_close(fs, bucket, "pass")

@@ -1,5 +1,6 @@
 """fsspec's listings cache is off by default. With it, this instance's own changes are still visible."""
 
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any, Callable
 
 import pytest
@@ -10,7 +11,7 @@ from conftest import Place, fill
 
 @pytest.fixture
 def cached(options: dict[str, Any]) -> CadastreFileSystem:
-    return CadastreFileSystem(**options, use_listings_cache=True, skip_instance_cache=True)
+    return CadastreFileSystem(**options, use_listings_cache=True, listings_expiry_time=None, skip_instance_cache=True)
 
 
 def test_by_default_every_call_sees_other_clients(fs: CadastreFileSystem, cached: CadastreFileSystem, local: Place) -> None:
@@ -51,6 +52,17 @@ def test_own_changes_appear_at_once(fs: CadastreFileSystem, cached: CadastreFile
         for name in {*before, *fs.find(top, withdirs=True)}:
             assert cached.exists(name) == fs.exists(name)
             assert not fs.exists(name) or (cached.size(name), cached.ls(name, detail=False)) == (fs.size(name), fs.ls(name, False))
+
+
+def test_the_writes_of_other_threads_appear_immediately(cached: CadastreFileSystem, local: Place) -> None:
+    assert cached.ls(local.path) == []
+    with ThreadPoolExecutor() as threads:
+        threads.submit(lambda: CadastreFileSystem(**cached.storage_options).touch(local.path + "/a")).result()
+    assert len(cached.ls(local.path)) == 1
+
+
+def test_listings_expire_by_default(options: dict[str, Any]) -> None:
+    assert CadastreFileSystem(**options, use_listings_cache=1).dircache.listings_expiry_time == 5
 
 
 def test_a_cached_size_never_cuts_a_read(fs: CadastreFileSystem, cached: CadastreFileSystem, place: Place) -> None:

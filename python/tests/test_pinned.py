@@ -1,4 +1,4 @@
-"""An object is opened without a HEAD, and the responses to its GETs verify its version."""
+"""`open` checks an object with as few requests as possible, and the responses to its GETs verify its version."""
 
 import pickle
 from pathlib import Path
@@ -71,17 +71,67 @@ def test_no_read_at_a_listed_offset_returns_bytes_of_another_size(options: dict[
     fs = CadastreFileSystem(**options, commit_wait=0)
     fill(fs, bucket, "data")
     bucket.store.pipe_file(bucket.store_path + "/data", new)
-    with fs.open(bucket.path + "/data") as file, pytest.raises(OSError, match="was listed with 4 bytes"):
+    with pytest.raises(OSError, match="was listed with 4 bytes"), fs.open(bucket.path + "/data") as file:
         file.seek(offset)
         file.read(2)
 
 
-def test_a_deleted_object_fails_the_first_read(fs: CadastreFileSystem, bucket: Place) -> None:
-    fill(fs, bucket, "a", "b")
-    bucket.store.rm_file(bucket.store_path + "/a")
-    with fs.open(bucket.path + "/a") as file, pytest.raises(FileNotFoundError):
-        file.read()
-    assert not fs.exists(bucket.path + "/a")
+each_check = pytest.mark.parametrize("name, how", [("small", {}), ("large", {"block_size": 2}), ("large.parquet", {"block_size": 2}),
+                                                   ("exact", {"cache_type": "none"})])
+
+
+@each_check
+def test_a_deleted_object_fails_to_open(fs: CadastreFileSystem, bucket: Place, name: str, how: dict[str, Any]) -> None:
+    fill(fs, bucket, name, "b")
+    bucket.store.rm_file(f"{bucket.store_path}/{name}")
+    with pytest.raises(FileNotFoundError):
+        fs.open(f"{bucket.path}/{name}", **how)
+    assert not fs.exists(f"{bucket.path}/{name}")
+
+
+@each_check
+def test_a_seek_never_finds_the_end_of_an_older_version(options: dict[str, Any], bucket: Place, name: str,
+                                                        how: dict[str, Any]) -> None:
+    fs = CadastreFileSystem(**options, commit_wait=0)
+    fill(fs, bucket, name)
+    bucket.store.pipe_file(f"{bucket.store_path}/{name}", bytes(100))
+    with pytest.raises(OSError, match="was replaced in its store"):
+        fs.open(f"{bucket.path}/{name}", **how).seek(0, 2)
+    assert fs.open(f"{bucket.path}/{name}", **how).seek(0, 2) == 100
+
+
+def test_the_footer_of_a_large_parquet_file_is_its_check(fs: CadastreFileSystem, bucket: Place, s3_calls: S3Calls) -> None:
+    fs.pipe_file(bucket.path + "/a.parquet", b"start" + bytes(5 << 20) + b"end")
+    s3_calls.clear()
+    with fs.open(bucket.path + "/a.parquet") as file:
+        file.seek(-3, 2)
+        assert (file.read(), operations(s3_calls)) == (b"end", {"GetObject": 1})
+        file.seek(0)
+        assert file.read(5) == b"start"
+
+
+@pytest.mark.parametrize("seconds, heads", [(3600, 1), (0, 3)])
+def test_a_version_that_was_just_verified_needs_no_further_head(fs: CadastreFileSystem, bucket: Place, s3_calls: S3Calls,
+                                                                monkeypatch: pytest.MonkeyPatch, seconds: int, heads: int) -> None:
+    monkeypatch.setattr("cadastre_fsspec.opening._TRUSTED_SECONDS", seconds)
+    fill(fs, bucket, "large")
+    s3_calls.clear()
+    for _ in range(3):
+        fs.open(bucket.path + "/large", block_size=2).close()
+    assert operations(s3_calls) == {"HeadObject": heads}
+
+
+@each_check
+def test_a_pickled_file_keeps_its_version(fs: CadastreFileSystem, bucket: Place, s3_calls: S3Calls, name: str,
+                                          how: dict[str, Any]) -> None:
+    fill(fs, bucket, name)
+    with fs.open(f"{bucket.path}/{name}", **how) as file:
+        s3_calls.clear()
+        copy = pickle.loads(pickle.dumps(file))
+        assert type(copy.cache) is type(file.cache) and not s3_calls
+    bucket.store.pipe_file(f"{bucket.store_path}/{name}", name.upper().encode())
+    with pytest.raises(OSError, match="no longer exists"):
+        copy.read()
 
 
 @pytest.mark.parametrize("read", READS)

@@ -13,7 +13,7 @@ import fsspec
 import pytest
 
 from cadastre_fsspec import CadastreFileSystem
-from conftest import Place, S3Calls, files_in, fill
+from conftest import Place, S3Calls, files_in, fill, needs_s3fs
 
 ROUNDS = [5, pytest.param(200, marks=pytest.mark.engines)]
 PART = 5 << 20  # The smallest part of a multipart upload.
@@ -225,6 +225,36 @@ def test_an_exclusive_create_has_one_winner(fs: CadastreFileSystem, place: Place
 
 
 @pytest.mark.s3
+@needs_s3fs("2024.10")
+@pytest.mark.parametrize("size", [0, 1, PART + 1])
+def test_an_exclusive_create_recognizes_its_own_repeated_request(fs: CadastreFileSystem, bucket: Place,
+                                                                 monkeypatch: pytest.MonkeyPatch, size: int) -> None:
+    from aiobotocore.client import AioBaseClient
+
+    call = AioBaseClient._make_api_call
+
+    async def repeated(self: Any, operation: str, arguments: dict[str, Any]) -> Any:
+        if "IfNoneMatch" in arguments:
+            await call(self, operation, dict(arguments))
+        return await call(self, operation, arguments)
+
+    monkeypatch.setattr(AioBaseClient, "_make_api_call", repeated)
+    fs.pipe_file(bucket.path + "/a", bytes(size), mode="create", chunksize=PART, Metadata={"key": "value"})
+    assert (fs.size(bucket.path + "/a"), bucket.store.metadata(bucket.store_path + "/a")["key"]) == (size, "value")
+
+
+@pytest.mark.s3
+@pytest.mark.parametrize("mode", ["overwrite", "create"])
+def test_the_parts_of_a_huge_file_grow_to_stay_within_their_limit(fs: CadastreFileSystem, bucket: Place, s3_calls: S3Calls,
+                                                                  monkeypatch: pytest.MonkeyPatch, tmp_path: Path, mode: str) -> None:
+    monkeypatch.setattr("cadastre_fsspec.objects._MAX_PARTS", 2)
+    (tmp_path / "a").write_bytes(bytes(4 * PART))
+    fs.put_file(tmp_path / "a", bucket.path + "/a", chunksize=PART, mode=mode)
+    assert ([call[0] for call in s3_calls].count("UploadPart"), fs.size(bucket.path + "/a")) == (2, 4 * PART)
+
+
+@pytest.mark.s3
+@needs_s3fs("2024.10")
 @pytest.mark.parametrize("data", [b"mine", b""])
 def test_an_exclusive_create_loses_to_a_program_that_writes_the_bucket(fs: CadastreFileSystem, bucket: Place, data: bytes) -> None:
     with pytest.raises(FileExistsError), fs.open(bucket.path + "/a", "xb") as file:

@@ -1,0 +1,43 @@
+"""Chooses the request with which `open` checks an object: a GET that the reader needs anyway, a HEAD, or none."""
+
+import time
+from typing import Any, Optional
+
+from .versions import Span, Version
+
+_MAX_WHOLE_BYTES = 4 << 20  # Bounds the memory and the transfer of a file that is opened and never read.
+_FOOTER_BYTES = 256 << 10
+_READ_FROM_THE_END = (".parquet", ".parq", ".orc", ".zip")
+_EXACT_CACHES = ("none", "parts")  # Their callers choose which bytes are transferred.
+_TRUSTED_SECONDS = 1
+_MAX_REMEMBERED = 1000
+
+
+def first_span(driver: Any, path: str, size: int, options: dict[str, Any], whole: bool) -> Optional[Span]:
+    """The bytes that the reader will probably read first; None if that is unknown."""
+    block = options.get("block_size") or driver.default_block_size
+    if not size or not isinstance(block, int):
+        return None
+    if whole:
+        return 0, min(size, block)
+    if (options.get("cache_type") or getattr(driver, "default_cache_type", "")) in _EXACT_CACHES:
+        return None
+    if size <= min(block, _MAX_WHOLE_BYTES):
+        return 0, size
+    return (max(0, size - _FOOTER_BYTES), size) if path.endswith(_READ_FROM_THE_END) else None
+
+
+class RecentChecks:
+    """The versions that a request has just verified. An engine opens one file several times in a row. Thread-safe."""
+
+    def __init__(self) -> None:
+        self._checked: dict[str, tuple[float, Version]] = {}
+
+    def add(self, uri: str, version: Version) -> None:
+        if len(self._checked) >= _MAX_REMEMBERED:
+            self._checked = {}
+        self._checked[uri] = time.monotonic(), version
+
+    def find(self, uri: str, listed: Version) -> Optional[Version]:
+        checked, version = self._checked.get(uri, (0.0, None))
+        return version if version and version.is_listed_as(listed) and time.monotonic() - checked < _TRUSTED_SECONDS else None

@@ -5,12 +5,14 @@ credentials. By default nothing is cached: each listing is what the cluster know
 Manual: docs/clients/python.md.
 """
 
+from .aliases import former_module
+from .cluster.masters import PAUSE_SECONDS, T
+from .cluster.namespace import Entry
+from .cluster.watching import PositionExpired, Watch
+from .drivers.stores import StoreFile
 from .errors import ERRORS, UNSETTLED, NoAnswer
 from .filesystem import CadastreFileSystem
-from .masters import PAUSE_SECONDS, T
-from .namespace import Entry
-from .stores import StoreFile
-from .watching import PositionExpired, Watch
 
 __all__ = ["CadastreFileSystem", "Entry", "NoAnswer", "PositionExpired", "StoreFile", "Watch",
            "ERRORS", "PAUSE_SECONDS", "T", "UNSETTLED"]  # The second line is for programs that import these from earlier releases.
+__getattr__ = former_module

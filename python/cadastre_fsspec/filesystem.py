@@ -18,36 +18,37 @@ from fsspec.compression import compr
 from fsspec.core import get_compression
 from fsspec.utils import isfilelike
 
-from .batches import delete_files
-from .buckets import BucketSettings
-from .bulk import Progress, Transfer, Transfers
+from .cluster.identity import Identity
+from .cluster.inventory import read_inventory
+from .cluster.lookups import Lookups
+from .cluster.masters import Masters
+from .cluster.namespace import NAME_FIELDS, Entry, Namespace, syncing
+from .cluster.waiting import Timeout, wait_for
+from .cluster.watching import PAGE_CHANGES, Watch, read_page
+from .copies.batches import delete_files
+from .copies.bulk import Progress, Transfer, Transfers
+from .copies.pairing import local, pair_copies, pair_moves
+from .copies.plans import Pairs
+from .copies.transactions import FileTransaction
+from .copies.transfers import Copier, Mover, copy_bytes
+from .copies.uploads import Uploads
+from .drivers.buckets import BucketSettings
+from .drivers.kinds import is_s3
+from .drivers.stores import Drivers, StoreFile
 from .errors import logging_refusals
-from .identity import Identity
-from .inventory import read_inventory
-from .kinds import is_s3
-from .links import check_target, follow_links, refuse_linked_directory
-from .lookups import Lookups
+from .files.layered import LayeredFile
+from .files.links import check_target, follow_links, refuse_linked_directory
+from .files.newfile import NewCompressedFile, NewFile, NewTextFile
+from .files.reading import Reader, is_absent
+from .files.writing import Writer, is_listed
 from .mapper import Mapper
-from .masters import Masters
-from .namespace import NAME_FIELDS, Entry, Namespace, syncing
-from .newfile import NewCompressedFile, NewFile, NewTextFile
 from .options import flag, listings_cache, seconds, warn_of_bare_number, warn_of_unknown
-from .pairing import local, pair_copies, pair_moves
 from .paths import AnyPaths, PathLike, Paths, as_list, as_paths, normalize, topmost
 from .patterns import (checked_pattern, directory_steps, expand_to_remove, is_name_with_wildcards, is_pattern, name_prefix,
                        prefix_pattern)
-from .plans import Pairs
-from .reading import Reader, is_absent
-from .stores import Drivers, StoreFile
-from .transactions import FileTransaction
-from .transfers import Copier, Mover, copy_bytes
-from .uploads import Uploads
-from .waiting import Timeout, wait_for
-from .watching import PAGE_CHANGES, Watch, read_page
-from .workers import concurrently, worker_count
-from .writing import Writer, is_listed
+from .runtime.workers import concurrently, worker_count
 
-_WHOLE = "_reads_whole_file"  # An argument that fsspec's `open` passes on to `_open`.
+_WHOLE = "_reads_whole_file"  # From `open` to `_open`. Without it, another file system has called `_open`.
 
 
 class CadastreFileSystem(AbstractFileSystem):
@@ -399,7 +400,7 @@ class CadastreFileSystem(AbstractFileSystem):
         if "b" not in mode:
             io.TextIOWrapper(io.BytesIO(), kwargs.get("encoding"), kwargs.get("errors"), kwargs.get("newline")).close()
         if mode.strip("tb") not in ("w", "x"):
-            return super().open(path, mode, block_size, cache_options, compression, **kwargs)
+            return super().open(path, mode, block_size, cache_options, compression, **{_WHOLE: False} | kwargs)
         text = None if "b" in mode else {name: kwargs.pop(name, None) for name in ("encoding", "errors", "newline")}
         file = outermost = super().open(path, mode.strip("tb") + "b", block_size, cache_options, **kwargs)
         try:
@@ -414,9 +415,10 @@ class CadastreFileSystem(AbstractFileSystem):
 
     def _open(self, path: str, mode: str = "rb", autocommit: bool = True, **kwargs: Any) -> Any:
         if mode == "rb":
-            whole = kwargs.pop(_WHOLE, False)
+            whole = kwargs.pop(_WHOLE, None)
             entry = self._lookups.source(normalize(path)) if whole else self._status_to_read(normalize(path))
-            return self._reader.open(entry, kwargs, whole)
+            stored = self._reader.open(entry, kwargs, bool(whole))
+            return LayeredFile(self, entry["name"], stored) if whole is None else stored
         if mode not in ("wb", "xb"):
             raise ValueError(f"Mode {mode} is not supported: a file can be replaced, but not changed or appended to")
         file = NewFile(*self._writer.open(normalize(path), mode == "xb", autocommit, kwargs), autocommit)
@@ -537,7 +539,8 @@ class CadastreFileSystem(AbstractFileSystem):
                 os.makedirs(lpath, exist_ok=True)
                 return
             callback = callback or NoOpCallback()
-            with self.open(rpath, "rb", **{"block_size": chunksize, **kwargs, _WHOLE: True}) as source:
+            kwargs = {"block_size": chunksize, **kwargs, _WHOLE: True}
+            with self.open(rpath, "rb", **kwargs) as source:
                 callback.set_size(getattr(source, "size", None))
                 with self._copier.download(entry, local(lpath)) if outfile is None else nullcontext(outfile) as out:
                     copy_bytes(source, out, callback, max_concurrency)

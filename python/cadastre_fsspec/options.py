@@ -8,7 +8,7 @@ from typing import Any, Callable, Iterable, Optional, Union
 
 from fsspec.dircache import DirCache
 
-from .cache import ListingsCache
+from .cluster.cache import ListingsCache
 
 _LISTINGS_TTL_SECONDS = 5  # A program that polls a directory must see new files, even if it names no expiry.
 # fsspec reads these itself, or passes them to every file system.

@@ -4,7 +4,7 @@ from typing import Any, Iterator
 
 from pyspark.sql.datasource import DataSource, SimpleDataSourceStreamReader
 
-from .stream import FileStream, Offset, Row, rows_between
+from .streaming.stream import FileStream, Offset, Row, rows_between
 
 
 class CadastreFiles(DataSource):

@@ -19,7 +19,7 @@ import fsspec
 import pytest
 
 from cadastre_fsspec import CadastreFileSystem
-from cadastre_fsspec.masters import Masters
+from cadastre_fsspec.cluster.masters import Masters
 
 fsspec.register_implementation("cadastre", CadastreFileSystem, clobber=True)
 if "endpoint_url" in fsspec.config.conf.get("s3", {}) and fsspec.__version__ < "2023.3":  # That s3fs lacks the option.
@@ -72,7 +72,7 @@ def bucket(options: dict[str, Any]) -> Place:
     return new_place(CadastreFileSystem(**options), "/bucket")
 
 
-@pytest.fixture(params=["cadastre", "s3"])
+@pytest.fixture(params=["cadastre", "s3fs"])
 def url(request: Any, bucket: Place, options: dict[str, Any], monkeypatch: pytest.MonkeyPatch) -> str:
     """The URL of `bucket` for each driver. It needs no options."""
     monkeypatch.setitem(fsspec.config.conf, "cadastre", options)

@@ -107,7 +107,7 @@ CHANGES = [
     change("put", lpath="L/t", rpath="R/n", recursive=True, maxdepth=1, callback=Callback, batch_size=2),
     change("put_file", lpath="L/page.html", rpath=A), change("put_file", lpath="L/page.html", rpath=A, mode="overwrite", **HEADERS),
     change("put_file", lpath="L/large.pdf", rpath="R/n", callback=Callback, chunksize=PART, max_concurrency=2),
-    change("touch", path=A, truncate=True, data=b"ignored"), change("touch", path="R/n", truncate=False, **HEADERS),
+    change("touch", path=A, truncate=True, data=b"ignored"), change("touch", path="R/n", **HEADERS),
     change("write_bytes", path="R/n", value=b"n"),
     change("write_text", path="R/n", value="é€\n", encoding="latin-1", errors="replace", newline="\r\n"),
 ]
@@ -116,8 +116,8 @@ COLLECTIONS: dict[str, Callable[[list[str]], Any]] = {
     "tuple": tuple, "set": set, "iterator": iter, "keys": lambda paths: dict.fromkeys(paths).keys(),
     "list of PurePath": lambda paths: list(map(PurePosixPath, paths))}
 WITH_LISTS = [read("cat", path=TWO), read("expand_path", path=TWO), read("sizes", sorted, paths=TWO), change("rm", path=TWO),
-              change("copy", path1=TWO, path2="R/d/"), change("mv", path1=TWO, path2="R/d/"), change("get", rpath=TWO, lpath="L/t/"),
-              change("put", lpath=["L/page.html", "L/t/x.json"], rpath="R/d/")]
+              change("copy", path1=TWO, path2="R/d/"), change("mv", path1=TWO, path2="R/d/"),
+              change("get", rpath=TWO, lpath="L/t/"), change("put", lpath=["L/page.html", "L/t/x.json"], rpath="R/d/")]
 WITH_PATHS = [read("cat", path=A), read("info", path=A), read("find", path="R/d"), read("open", contents, path=A),
               change("rm", path=A), change("pipe", path=A, value=b"n"), change("put", lpath="L/page.html", rpath="R/n"),
               change("get", rpath=A, lpath="L/n"), change("copy", path1=A, path2="R/n"), change("mv", path1=A, path2="R/n")]

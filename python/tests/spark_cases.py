@@ -12,8 +12,8 @@ from random import Random
 from typing import Any, NamedTuple, Optional
 
 from cadastre_fsspec import CadastreFileSystem
-from cadastre_fsspec.hadoop_glob import HadoopGlob
-from cadastre_fsspec.stream import FileStream, Offset, Row, rows_between
+from cadastre_fsspec.streaming.hadoop_glob import HadoopGlob
+from cadastre_fsspec.streaming.stream import FileStream, Offset, Row, rows_between
 from conftest import Place
 
 RECORD = Path(__file__).with_name("spark_selections.json")

@@ -108,7 +108,7 @@ def test_a_mapper_is_cleared_of_keys_that_only_the_store_has(fs: CadastreFileSys
 def test_a_refused_delete_of_a_mapper_is_raised_or_logged(fs: CadastreFileSystem, local: Place, options: dict[str, Any],
                                                           caplog: pytest.LogCaptureFixture) -> None:
     fill(fs, local, "m/old")
-    stranger = options | {"user": "stranger"}
+    stranger = dict(options, user="stranger")
     fsspec.get_mapper(f"cadastre://{local.path}/m", **stranger).clear()
     assert "rm has failed: Permission denied" in caplog.text
     mapper = CadastreFileSystem(**stranger).get_mapper(local.path + "/m")

@@ -13,7 +13,7 @@ import pytest
 from conftest import Place, fill, new_place
 
 from cadastre_fsspec import CadastreFileSystem
-from cadastre_fsspec.attributes import Permissions
+from cadastre_fsspec.files.attributes import Permissions
 
 ACL = ["user::rw-", "user:70001:rw-", "group::---", "mask::rw-", "other::---"]
 needs_root = pytest.mark.skipif(not kernel.AVAILABLE, reason="Only root on Linux can act as other users")

@@ -164,7 +164,7 @@ def test_an_append_blob_is_read_while_it_grows_but_not_after_a_replacement(fs: C
 
 
 def test_the_host_of_a_zone_is_kept() -> None:
-    from cadastre_fsspec.blobs import Blobs
+    from cadastre_fsspec.drivers.blobs import Blobs
 
     driver = Blobs("acct.z12.dfs.storage.example", {"sas_token": "sig=unused"})
     assert driver.adlfs.service_client.primary_hostname == "acct.z12.blob.storage.example"
@@ -204,7 +204,7 @@ def test_settings_of_another_account_are_refused(fs: CadastreFileSystem, contain
 
 def test_a_missing_driver_is_named(fs: CadastreFileSystem, container: Container, monkeypatch: pytest.MonkeyPatch) -> None:
     path = container.load("f", b"data")
-    monkeypatch.delitem(sys.modules, "cadastre_fsspec.blobs", raising=False)
+    monkeypatch.delitem(sys.modules, "cadastre_fsspec.drivers.blobs", raising=False)
     monkeypatch.setitem(sys.modules, "adlfs", None)
     with pytest.raises(ImportError, match="pip install adlfs"):
         fs.cat_file(path)

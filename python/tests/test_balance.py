@@ -10,7 +10,7 @@ import s3fs
 from aiobotocore.client import AioBaseClient
 
 from cadastre_fsspec import CadastreFileSystem
-from cadastre_fsspec.savings import Savings
+from cadastre_fsspec.cluster.savings import Savings
 from conftest import Place, fill
 
 pytestmark = pytest.mark.s3

@@ -10,8 +10,8 @@ from typing import Any
 import pytest
 
 from cadastre_fsspec import CadastreFileSystem
-from cadastre_fsspec.blocks import Block, Damaged, read_frames
-from cadastre_fsspec.listing import for_fsspec
+from cadastre_fsspec.cluster.blocks import Block, Damaged, read_frames
+from cadastre_fsspec.cluster.listing import for_fsspec
 from conftest import Place, fill
 
 VECTORS = Path(__file__).parents[2] / "core/src/test/resources/blocks-v1"

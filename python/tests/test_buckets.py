@@ -8,7 +8,7 @@ import pytest
 from fsspec.config import conf
 
 from cadastre_fsspec import CadastreFileSystem
-from cadastre_fsspec.buckets import BucketSettings
+from cadastre_fsspec.drivers.buckets import BucketSettings
 from conftest import Place
 
 pytestmark = pytest.mark.s3

@@ -9,9 +9,9 @@ import pytest
 from fsspec.callbacks import Callback
 
 from cadastre_fsspec import CadastreFileSystem, NoAnswer
+from cadastre_fsspec.cluster.masters import Masters
 from cadastre_fsspec.errors import Refusal
-from cadastre_fsspec.masters import Masters
-from cadastre_fsspec.workers import concurrently
+from cadastre_fsspec.runtime.workers import concurrently
 from conftest import Place, S3Calls, files_in, fill, operations
 
 NAMES = [f"d{number % 3}/{number}" for number in range(24)]

@@ -18,8 +18,8 @@ from urllib.parse import parse_qs, urlsplit
 import pytest
 
 from cadastre_fsspec import CadastreFileSystem, NoAnswer, endpoint, listing, masters, routing
-from cadastre_fsspec.epochs import Epochs
-from cadastre_fsspec.process import this_process
+from cadastre_fsspec.cluster.epochs import Epochs
+from cadastre_fsspec.runtime.process import this_process
 from conftest import Place, fill
 
 CERTIFICATES = Path(__file__).parents[2] / "server/src/test/resources/openssl"

@@ -117,8 +117,10 @@ def test_the_single_file_works_when_it_is_copied(clients: Path, local: Place, op
     program = f"""
 import pickle
 from cadastre_fsspec import CadastreFileSystem, Entry, ERRORS, NoAnswer, PAUSE_SECONDS, T, UNSETTLED, _SOURCES
+from cadastre_fsspec.stores import StoreFile
 fs = CadastreFileSystem(**{options})
 fs.pipe("{local.path}/a", b"bytes")
 print(pickle.loads(pickle.dumps(fs)).cat("{local.path}/a"), sorted(_SOURCES.items()))"""
-    sources = sorted((file.name, file.read_text()) for file in (CHECKOUT / "python/cadastre_fsspec").glob("*.py"))
+    package = CHECKOUT / "python/cadastre_fsspec"
+    sources = sorted((str(file.relative_to(package)), file.read_text()) for file in package.rglob("*.py"))
     assert run(sys.executable, "-W", "error::ImportWarning", "-c", program, cwd=tmp_path) == f"b'bytes' {sources}\n"

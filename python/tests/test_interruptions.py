@@ -17,7 +17,7 @@ import fsspec
 import pytest
 
 from cadastre_fsspec import CadastreFileSystem
-from cadastre_fsspec.masters import Masters
+from cadastre_fsspec.cluster.masters import Masters
 from conftest import Place, files_in, fill
 
 Opener = Callable[[CadastreFileSystem, str], Any]

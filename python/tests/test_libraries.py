@@ -46,8 +46,9 @@ def read_generic(url: str, scratch: Path) -> list[int]:
 
 
 def write_paths(url: str, numbers: list[int]) -> None:
-    from upath import UPath
+    from upath import UPath, registry
 
+    registry.register_implementation("cadastre", "cadastre_fsspec.upaths.CadastrePath", clobber=True)  # As the wheel does.
     for name, number in (*enumerate(numbers), ("n", len(numbers))):
         (UPath(url) / str(name)).write_bytes(bytes([number]))
 
@@ -85,7 +86,8 @@ def read_xarray(url: str, scratch: Path) -> list[int]:
 
 each_library = pytest.mark.parametrize("dataset", [
     pytest.param(Dataset(write_keys, read_keys), id="mapper"), pytest.param(Dataset(write_keys, read_generic), id="generic"),
-    *(pytest.param(Dataset(write_keys, partial(read_cached, name)), id=name) for name in ("simplecache", "filecache", "blockcache")),
+    *(pytest.param(Dataset(write_keys, partial(read_cached, name)), id=name)
+      for name in ("simplecache", "filecache", "blockcache")),
     pytest.param(Dataset(write_paths, read_paths), id="universal_pathlib", marks=pytest.mark.libraries),
     pytest.param(Dataset(write_array, read_array), id="zarr", marks=pytest.mark.libraries),
     pytest.param(Dataset(write_xarray, read_xarray), id="xarray", marks=pytest.mark.libraries)])
@@ -146,4 +148,4 @@ def test_rsync_mirrors_in_each_direction(url: str, tmp_path: Path) -> None:
 def test_a_cache_writes_through(url: str, cache: str) -> None:
     with fsspec.open(f"{cache}::{url}/a", "wb") as file:
         file.write(b"a")
-    assert dict(fsspec.get_mapper(url)).get("a") == b"a"
+    assert fsspec.get_mapper(url)["a"] == b"a"

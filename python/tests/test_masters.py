@@ -12,7 +12,7 @@ from typing import Any, Callable, Iterator, Optional
 import pytest
 
 from cadastre_fsspec import CadastreFileSystem, NoAnswer, masters
-from cadastre_fsspec.epochs import Epochs
+from cadastre_fsspec.cluster.epochs import Epochs
 from conftest import Place
 
 OK = b"HTTP/1.0 200 OK\r\n\r\n"

@@ -11,7 +11,7 @@ from typing import Any, Callable, Iterator
 import pytest
 
 from cadastre_fsspec import CadastreFileSystem
-from cadastre_fsspec.masters import Masters
+from cadastre_fsspec.cluster.masters import Masters
 from conftest import Place, files_in, fill, new_place
 
 Mount = Callable[..., str]
@@ -252,7 +252,7 @@ def test_a_move_keeps_annotations_or_is_refused(
     with pytest.raises(OSError, match="with its annotations. A move with overwrite=True"):
         memory_fs.mv(memory.path + "/a", moved, overwrite=False)
     with monkeypatch.context() as huge, pytest.raises(OSError, match="with its annotations$"):
-        huge.setattr("cadastre_fsspec.objects._MAX_COPY_OBJECT_BYTES", 0)
+        huge.setattr("cadastre_fsspec.drivers.objects._MAX_COPY_OBJECT_BYTES", 0)
         memory_fs.mv(memory.path + "/a", moved)
     memory_fs.mv(memory.path + "/a", moved)
     assert describe(memory, "b", "list_object_annotations")["Annotations"] == [{"AnnotationName": "lineage"}]
@@ -266,7 +266,7 @@ def test_a_name_with_a_percent_sign_is_not_copied_in_parts(
     memory_fs.copy(memory.path + "/x%41", memory.path + "/whole")
     memory_fs.copy(memory.path + "/xA", memory.path + "/parts")
     assert ["-" in describe(memory, name)["ETag"] for name in ("whole", "parts")] == [False, True]
-    monkeypatch.setattr("cadastre_fsspec.objects._MAX_COPY_OBJECT_BYTES", 0)
+    monkeypatch.setattr("cadastre_fsspec.drivers.objects._MAX_COPY_OBJECT_BYTES", 0)
     with pytest.raises(OSError, match="the store may read .*/xA instead"):
         memory_fs.copy(memory.path + "/x%41", memory.path + "/huge")
 
@@ -276,8 +276,8 @@ def test_a_copy_stays_within_the_limit_of_parts(
         memory_fs: CadastreFileSystem, memory: Place, monkeypatch: pytest.MonkeyPatch) -> None:
     memory_fs.pipe(memory.path + "/a", bytes(11 << 20))
     monkeypatch.setattr("s3fs.core.MANAGED_COPY_THRESHOLD", 0)
-    monkeypatch.setattr("cadastre_fsspec.objects._PART_BYTES", 5 << 20)
-    monkeypatch.setattr("cadastre_fsspec.objects._MAX_PARTS", 2)
+    monkeypatch.setattr("cadastre_fsspec.drivers.objects._PART_BYTES", 5 << 20)
+    monkeypatch.setattr("cadastre_fsspec.drivers.objects._MAX_PARTS", 2)
     memory_fs.copy(memory.path + "/a", memory.path + "/b")
     assert describe(memory, "b")["ETag"].endswith('-2"')
 

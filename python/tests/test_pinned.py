@@ -76,8 +76,8 @@ def test_no_read_at_a_listed_offset_returns_bytes_of_another_size(options: dict[
         file.read(2)
 
 
-each_check = pytest.mark.parametrize("name, how", [("small", {}), ("large", {"block_size": 2}), ("large.parquet", {"block_size": 2}),
-                                                   ("exact", {"cache_type": "none"})])
+each_check = pytest.mark.parametrize("name, how", [
+    ("small", {}), ("large", {"block_size": 2}), ("large.parquet", {"block_size": 2}), ("exact", {"cache_type": "none"})])
 
 
 @each_check
@@ -113,7 +113,7 @@ def test_the_footer_of_a_large_parquet_file_is_its_check(fs: CadastreFileSystem,
 @pytest.mark.parametrize("seconds, heads", [(3600, 1), (0, 3)])
 def test_a_version_that_was_just_verified_needs_no_further_head(fs: CadastreFileSystem, bucket: Place, s3_calls: S3Calls,
                                                                 monkeypatch: pytest.MonkeyPatch, seconds: int, heads: int) -> None:
-    monkeypatch.setattr("cadastre_fsspec.opening._TRUSTED_SECONDS", seconds)
+    monkeypatch.setattr("cadastre_fsspec.drivers.opening._TRUSTED_SECONDS", seconds)
     fill(fs, bucket, "large")
     s3_calls.clear()
     for _ in range(3):
@@ -128,7 +128,7 @@ def test_a_pickled_file_keeps_its_version(fs: CadastreFileSystem, bucket: Place,
     with fs.open(f"{bucket.path}/{name}", **how) as file:
         s3_calls.clear()
         copy = pickle.loads(pickle.dumps(file))
-        assert type(copy.cache) is type(file.cache) and not s3_calls
+        assert copy.cache.name == file.cache.name and not s3_calls
     bucket.store.pipe_file(f"{bucket.store_path}/{name}", name.upper().encode())
     with pytest.raises(OSError, match="no longer exists"):
         copy.read()

@@ -6,7 +6,7 @@ from typing import Any, Callable, Optional
 import pytest
 
 from cadastre_fsspec import CadastreFileSystem
-from cadastre_fsspec.namespace import Entry, Namespace
+from cadastre_fsspec.cluster.namespace import Entry, Namespace
 from conftest import Place, S3Calls, fill
 
 DIGITS = b"0123456789"

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from cadastre_fsspec.objects import _is_aws
+from cadastre_fsspec.drivers.objects import _is_aws
 
 LINES = (Path(__file__).parents[2] / "core/src/test/resources/s3-hosts.csv").read_text("utf-8").splitlines()
 

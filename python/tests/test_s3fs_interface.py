@@ -56,7 +56,8 @@ class Side:
         self._key = f"{bucket.store_path}/{scratch.name}"
         self._local = scratch
         self.top = self._key if isinstance(fs, S3FileSystem) else f"{bucket.path}/{scratch.name}"
-        self._store.pipe({f"{self._key}/{name}": data for name, data in REMOTE.items()}, ContentType="text/x-old")
+        for name, data in REMOTE.items():
+            self._store.pipe_file(f"{self._key}/{name}", data, ContentType="text/x-old", Metadata={"old": "value"})
         for name, data in LOCAL.items():
             (scratch / name).parent.mkdir(parents=True, exist_ok=True)
             (scratch / name).write_bytes(data)
@@ -90,11 +91,14 @@ class Side:
             return list(map(self._neutral, value))
         return type(value) if isinstance(value, Exception) else value.replace(self.top, "R") if isinstance(value, str) else value
 
-    def state(self) -> Any:
+    def state(self, renamed: bool = False) -> Any:
         """The objects with their headers, and the local files."""
         bucket = self._key.partition("/")[0]
         heads = {path.removeprefix(self._key): self._store.call_s3("head_object", Bucket=bucket, Key=path.partition("/")[2])
                  for path in self._store.find(self._key) if not path.endswith("/")}
+        for head in heads.values() if renamed else ():  # The masters may copy in parts, and stamp their requests.
+            del head["ETag"]
+            head["Metadata"].pop("cadastre-request", None)
         assert self.fs.find(self.top) == [self.top + name for name in heads]
         return ({name: [head.get(header) for header in STORED_HEADERS] for name, head in heads.items()},
                 {file.relative_to(self._local): hash(file.read_bytes()) for file in self._local.rglob("*") if file.is_file()})
@@ -120,7 +124,8 @@ def test_a_call_stores_what_s3fs_stores(sides: tuple[Side, Side], call: Call) ->
     """s3fs gets lists and strings, because it misreads some other forms."""
     ours, bare = sides
     assert ours.run(call) == bare.run(Call(call.method, call.arguments, call.view))
-    assert ours.state() == bare.state()
+    renamed = call.method in ("mv", "move", "rename")
+    assert ours.state(renamed) == bare.state(renamed)
 
 
 @pytest.mark.parametrize("session", SESSIONS.values(), ids=SESSIONS)

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 from fsspec.implementations.arrow import HadoopFileSystem
 
-from cadastre_fsspec import stores
+from cadastre_fsspec.drivers import stores
 
 
 class Unconnected(HadoopFileSystem):

@@ -14,10 +14,10 @@ import pytest
 
 import spark_cases
 from cadastre_fsspec import CadastreFileSystem, sinklog, stream, unfinished
-from cadastre_fsspec.arrivals import FINISHED
-from cadastre_fsspec.hadoop_glob import HadoopGlob
-from cadastre_fsspec.namespace import Namespace
-from cadastre_fsspec.selection import Notices
+from cadastre_fsspec.cluster.namespace import Namespace
+from cadastre_fsspec.streaming.arrivals import FINISHED
+from cadastre_fsspec.streaming.hadoop_glob import HadoopGlob
+from cadastre_fsspec.streaming.selection import Notices
 from conftest import Place, fill
 from spark_cases import Stream, sync, write
 

@@ -40,7 +40,7 @@ check_python() {
     flake8 --max-line-length 132 --extend-exclude build python dist/src/build/single_file.py bench/*.py tests-distributed/kubernetes tests/stores/src/test/python \
       tests/engines/python/sequences_jobs.py examples/tutorial
   elif command -v python3 >/dev/null; then
-    python3 -c 'import ast, sys; [ast.parse(open(file).read(), file) for file in sys.argv[1:]]' python/{cadastre_fsspec,tests}/*.py
+    python3 -c 'import ast, sys; [ast.parse(open(file).read(), file) for file in sys.argv[1:]]' python/{cadastre_fsspec,tests}/{,*/}*.py
   fi
   if has_tool mypy; then
     mypy --strict --ignore-missing-imports --allow-subclassing-any --allow-untyped-decorators --no-site-packages \

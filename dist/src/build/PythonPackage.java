@@ -38,7 +38,7 @@ public final class PythonPackage {
   /** The strings in pyproject.toml, by table and key. */
   private final Map<String, Map<String, List<String>>> tables = new LinkedHashMap<>();
 
-  /** The text of the package's files, by file name. */
+  /** The text of the package's files, by their paths in the package. */
   private final Map<String, String> sources = new LinkedHashMap<>();
 
   private final String license;
@@ -59,9 +59,9 @@ public final class PythonPackage {
       }
     }
     license = Files.readString(python.resolve(project("license-files")));
-    try (Stream<Path> files = Files.list(python.resolve(PACKAGE))) {
+    try (Stream<Path> files = Files.walk(python.resolve(PACKAGE))) {
       for (Path file : files.sorted().toList()) {
-        String name = file.getFileName().toString();
+        String name = python.resolve(PACKAGE).relativize(file).toString();
         if (name.endsWith(".py") || name.equals("py.typed")) {
           sources.put(name, Files.readString(file));
         }
@@ -136,10 +136,14 @@ public final class PythonPackage {
   }
 
   private String entryPoints() {
-    StringBuilder text = new StringBuilder("[fsspec.specs]\n");
-    tables
-        .get("project.entry-points.\"fsspec.specs\"")
-        .forEach((protocol, target) -> text.append(protocol + " = " + target.get(0) + "\n"));
+    StringBuilder text = new StringBuilder();
+    tables.forEach(
+        (table, entries) -> {
+          if (table.startsWith("project.entry-points.")) {
+            text.append(text.isEmpty() ? "" : "\n").append("[" + table.split("\"")[1] + "]\n");
+            entries.forEach((name, target) -> text.append(name + " = " + target.get(0) + "\n"));
+          }
+        });
     return text.toString();
   }
 

@@ -15,19 +15,24 @@ def _run(file: str, namespace: dict[str, Any]) -> None:
     exec(compile(_SOURCES[file], location, "exec"), namespace)
 
 
+def _file_of(module: str) -> str:
+    path = module[len(__name__) + 1:].replace(".", "/")
+    return path + ".py" if path + ".py" in _SOURCES else path + "/__init__.py"
+
+
 class _Importer:
     """Imports the submodules of this module from _SOURCES."""
 
     def find_spec(self, name: str, path: Any = None, target: Any = None) -> Optional[ModuleSpec]:
-        package, _, module = name.rpartition(".")
         loader: Any = self
-        return ModuleSpec(name, loader) if package == __name__ and module + ".py" in _SOURCES else None
+        file = _file_of(name) if name.startswith(__name__ + ".") else ""
+        return ModuleSpec(name, loader, is_package=file.endswith("/__init__.py")) if file in _SOURCES else None
 
     def create_module(self, spec: ModuleSpec) -> None:
         return None
 
     def exec_module(self, module: ModuleType) -> None:
-        _run(module.__name__.rpartition(".")[2] + ".py", vars(module))
+        _run(_file_of(module.__name__), vars(module))
 
 
 # This module becomes the package.

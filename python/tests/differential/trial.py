@@ -16,7 +16,7 @@ from unittest.mock import patch
 import fsspec
 import kernel
 from cadastre_fsspec import CadastreFileSystem, NoAnswer, workers
-from cadastre_fsspec.masters import Masters
+from cadastre_fsspec.cluster.masters import Masters
 from fsspec.callbacks import Callback
 
 from .audit import Audit, has_files

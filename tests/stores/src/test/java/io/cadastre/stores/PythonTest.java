@@ -139,11 +139,27 @@ class PythonTest {
         Path.of(System.getProperty("cadastre.python.spark")), "-m", "spark", "tests/test_spark.py");
   }
 
+  @Test
+  @EnabledIfSystemProperty(
+      named = "cadastre.python.suites",
+      matches = ".+",
+      disabledReason = "scripts/check python-libraries and released-python-tests run it")
+  void theSuitesOfACheckPass() throws Exception {
+    String python = System.getProperty("cadastre.python");
+    for (String suite : System.getProperty("cadastre.python.suites").split(",", -1)) {
+      System.out.println(run(List.of("bash", "tests/suites/run", python, suite)));
+    }
+  }
+
   private static String pytest(Path python, String... arguments) throws Exception {
     List<String> command =
         new ArrayList<>(List.of(python.toString(), "-m", "pytest", "-q", "--tb=short"));
     command.add("--basetemp=" + directory.resolve("pytest"));
     command.addAll(List.of(arguments));
+    return run(command);
+  }
+
+  private static String run(List<String> command) throws Exception {
     Map<String, String> endpoints =
         Map.of(
             "FSSPEC_S3_ENDPOINT_URL",

@@ -1,0 +1,249 @@
+"""The routes of the HTTP API that the file system uses. All paths here are normalized."""
+
+import json
+import posixpath
+import re
+from contextlib import contextmanager, suppress
+from contextvars import ContextVar
+from typing import Any, Callable, Iterator, Optional, Sequence
+from urllib.parse import quote
+
+from ..drivers.kinds import StoreKinds
+from ..errors import Interrupted, NoAnswer, Refusal, code_of, is_partly_done
+from ..runtime.calls import Calls
+from .identity import header_value
+from .listing import ACCEPT, Batch, Listing, for_fsspec, of_one_state, warn_once_if_stale
+from .masters import Masters
+from .mounts import Mounts
+from .savings import NEUTRAL, Headers, Savings
+
+Entry = dict[str, Any]
+NAME_FIELDS = "path,type,incomplete"  # What a listing of names needs.
+ABSENT = ("NOT_FOUND", "NOT_A_DIRECTORY", "INVALID_PATH")
+_MAX_BATCH_PATHS = 1000
+_MAX_BATCH_BYTES = 50_000
+_MAY_CHANGE_SUBTREE = ("delete", "rename", "attributes", "invalidate")
+_syncs: ContextVar[bool] = ContextVar("syncs", default=False)
+
+
+@contextmanager
+def syncing() -> Iterator[None]:
+    """Gives the reads of the block the sync interval 0."""
+    token = _syncs.set(True)
+    try:
+        yield
+    finally:
+        _syncs.reset(token)
+
+
+def in_batches(paths: Sequence[str]) -> Iterator[list[str]]:
+    """Cuts a list into parts that one call accepts."""
+    batch: list[str] = []
+    size = 0
+    for path in paths:
+        length = len(path.encode(errors="replace"))
+        if batch and (len(batch) == _MAX_BATCH_PATHS or size + length > _MAX_BATCH_BYTES):
+            yield batch
+            batch, size = [], 0
+        batch.append(path)
+        size += length
+    if batch:
+        yield batch
+
+
+class Namespace:
+    """Names and attributes in the cluster. Caches only the kinds of stores, and the mount table during one call."""
+
+    def __init__(self, masters: Masters, sync_interval: str, sync_tables: bool, list_gzip: bool) -> None:
+        self._masters = masters
+        self.savings = Savings()
+        self.calls = Calls()
+        self.kinds = StoreKinds(lambda: self.mounts().entries())
+        self.on_change: Callable[[str, bool], None] = lambda path, below: None  # Also called if a change may have happened.
+        masters.extra_headers = self.savings.report
+        self._interval = {"sync-interval": sync_interval} if sync_interval else {}
+        self.always_syncs = bool(re.fullmatch(r"0+ *[a-z]*", sync_interval.strip()))
+        # These are headers because masters of earlier releases refuse fields that they do not know.
+        self._read_headers = {"Cadastre-Sync-Tables": "true"} if sync_tables else {}
+        self._list_headers = self._read_headers | {"Accept": ACCEPT} | ({"Accept-Encoding": "gzip"} if list_gzip else {})
+        interval = header_value("sync_interval", sync_interval.strip())
+        self._change_headers = self._read_headers | ({"Cadastre-Sync-Interval": interval} if interval else {})
+
+    @property
+    def _query(self) -> dict[str, str]:
+        return {"sync-interval": "0"} if _syncs.get() else self._interval
+
+    def status(self, path: str, effect: Headers = NEUTRAL) -> Entry:
+        """`effect` is from `savings`. By default, the status is a step of another call, and saves the store nothing."""
+        return for_fsspec(self._masters.get("status", {"path": path, **self._query}, self._read_headers | effect, json.load))
+
+    def statuses(self, paths: Sequence[str], sync: bool = True) -> dict[str, Optional[Entry]]:
+        """The status of each path, or None if it is missing. Leaves out other errors, and all paths on masters before 0.4.0."""
+        found: dict[str, Optional[Entry]] = {}
+        query = self._query if sync else {"sync-interval": "-1"}
+        for batch in in_batches(paths):
+            try:
+                result = self._masters.query("batch/status", {"paths": batch, **query}, self._read_headers | NEUTRAL)
+            except (OSError, NoAnswer) as error:
+                if isinstance(error, NoAnswer) and error.temporary:
+                    raise
+                break
+            found |= {entry["path"]: for_fsspec(entry) for entry in result["entries"]} | dict.fromkeys(result["missing"])
+        return found
+
+    def open_files(self, paths: Sequence[str]) -> Optional[set[str]]:
+        """The files that their store reports as open for writing; None on masters before 0.4.0."""
+        try:
+            results = [self._masters.query("batch/open", {"paths": batch}, NEUTRAL) for batch in in_batches(paths)]
+            return {path for result in results for path in result["open"]}
+        except (FileNotFoundError, NoAnswer) as error:
+            if isinstance(error, NoAnswer) and error.temporary:
+                raise
+            return None
+
+    def try_batch(self, route: str, paths: list[str]) -> Optional[Entry]:
+        """Changes many files of a bucket. Returns None if it has changed nothing, and each file needs its own call."""
+        try:
+            return self.change("batch/" + route, paths=paths)
+        except (OSError, NoAnswer) as error:
+            if isinstance(error, NoAnswer) and (error.temporary or is_partly_done(error)):
+                raise
+            return None
+
+    def loaded_totals(self, path: str) -> Entry:
+        """Counts what the cluster has loaded, without a request to the store."""
+        totals: Entry = self._masters.get("count", {"path": path, "skipSync": "true"}, {}, json.load)
+        return totals
+
+    def status_within(self, path: str, sync_interval: str) -> Entry:
+        """The status at this sync interval, even inside a table."""
+        return for_fsspec(self._masters.get("status", {"path": path, "sync-interval": sync_interval}, {}, json.load))
+
+    def total_bytes(self, path: str) -> int:
+        """The size of a file, or of all files below a directory; 0 if nothing is at this path."""
+        try:
+            count = self._masters.get("count", {"path": path, **self._query}, self._read_headers, json.load)
+            warn_once_if_stale(count.get("staleReason", ""))
+            return int(count["bytes"])
+        except OSError as error:
+            if code_of(error) in ABSENT:
+                return 0
+            raise
+
+    def refresh(self, path: str, access: str = "") -> Optional[Entry]:
+        """Makes the cluster compare a path with its store. Returns the new status, or None if the file is gone.
+
+        Raises PermissionError unless the caller has the rights `access`, such as "w".
+        """
+        query = {"path": path, "sync-interval": "0", **({"access": access} if access else {})}
+        try:
+            return for_fsspec(self._masters.get("status", query, self._read_headers | NEUTRAL, json.load))
+        except FileNotFoundError:
+            return None
+        except NoAnswer as error:
+            if access and error.refusal and error.refusal.code == "INVALID_ARGUMENT":  # Masters of earlier releases lack `access`.
+                return self.refresh(path)
+            raise
+        finally:
+            self.on_change(path, False)
+
+    def try_refresh(self, path: str) -> None:
+        """For callers whose own result does not depend on it."""
+        with suppress(OSError, NoAnswer):
+            self.refresh(path)
+
+    def lookup(self, path: str, fresh: bool = False, effect: Headers = NEUTRAL) -> Optional[Entry]:
+        """The status, or None if nothing is at this path."""
+        try:
+            return self.refresh(path) if fresh else self.status(path, effect)
+        except OSError as error:
+            if code_of(error) in ABSENT:
+                return None
+            raise
+
+    def kind(self, path: str) -> str:
+        """file, directory or symlink; empty if nothing is at this path."""
+        entry = self.lookup(path)
+        return str(entry["type"]) if entry else ""
+
+    def children(self, path: str, recursive: bool = False, fields: str = "", fresh: bool = False,
+                 effect: Optional[Headers] = None, prefix: str = "") -> list[Entry]:
+        """The entries of a directory, including incomplete files. A file lists itself. Without `fields`, they have all fields.
+
+        Masters before 0.4.0 ignore `prefix`, and return the other names too.
+        """
+        query = {"path": path, **self._query, **({"recursive": "true"} if recursive else {})}
+        query |= {"sync-interval": "0"} if fresh else {}
+        effect = self.savings.of_listing(path, recursive) | (effect or {})
+        headers = self._list_headers | ({"Cadastre-Fields": fields} if fields else {}) | effect
+        headers |= {"Cadastre-Prefix": quote(prefix, errors="replace")} if prefix else {}
+        listing = Listing(path)
+        while not listing.complete:
+            with suppress(Interrupted):
+                self._masters.get("list", query | listing.resume_query(), headers, listing.read)
+        return listing.entries
+
+    @contextmanager
+    def subtree(self, path: str, fields: str, allow_skipped: bool) -> Iterator[Iterator[Batch]]:
+        """Streams all entries below a path. They show one state, which is fixed when the block begins."""
+        query = {"path": path, "recursive": "true", **self._query}
+        with self._masters.stream("list", query, self._list_headers | {"Cadastre-Fields": fields}) as response:
+            yield of_one_state(response, allow_skipped)
+
+    def changes(self, path: str, position: str, wait_seconds: float, limit: int) -> Entry:
+        """The next page of a feed. The wait is cut to what the client's timeout allows."""
+        wait = int(min(wait_seconds * 1000, self._masters.max_wait_millis()))
+        query = {"path": path, "from": position, "wait": f"{wait}ms", "limit": str(limit), **self._query}
+        page: Entry = self._masters.get("changes", query, {}, json.load)
+        return page
+
+    def mounts(self) -> Mounts:
+        return self.calls.once("mounts", lambda: Mounts(self._masters.get("mounts", {}, {}, json.load)["mounts"]))
+
+    def create(self, route: str, path: str, parents: bool = True, **body: Any) -> Entry:
+        """`route` is "create" or "mkdir". The cluster refuses if one of its directories has vanished from the store."""
+        try:
+            return self.change(route, path=path, parents=parents, **body)
+        except OSError as error:
+            if not parents or code_of(error) != "OUT_OF_SYNC":
+                raise
+            directory = posixpath.dirname(path)
+            while not self.lookup(directory, fresh=True):
+                directory = posixpath.dirname(directory)
+            return self.change(route, path=path, parents=True, **body)
+
+    def delete(self, path: str, recursive: bool) -> None:
+        """The cluster refuses to delete files that it has not loaded. A count loads the directories that were never listed."""
+        try:
+            self.change("delete", path=path, recursive=recursive)
+        except OSError as error:
+            if not recursive or code_of(error) != "OUT_OF_SYNC":
+                raise
+            self.total_bytes(path)
+            self.change("delete", path=path, recursive=True)
+
+    def delete_version(self, entry: Entry) -> None:
+        """Deletes a file only if it still has the contents of this status, and a directory only if it is empty."""
+        path, fingerprint = entry["name"], entry.get("fingerprint") if entry["type"] == "file" else None
+        if fingerprint:
+            try:
+                self.change("delete", path=path, id=entry["id"], fingerprint=fingerprint)
+                return
+            except OSError as error:
+                if code_of(error) != "INVALID_ARGUMENT":  # Masters before 0.3.0 lack `fingerprint`.
+                    raise
+            if (now := self.refresh(path)) and now.get("fingerprint") != fingerprint:
+                raise Refusal("INODE_CHANGED", f"The file has other contents: {path}", "never", "failed").exception()
+        self.change("delete", path=path, id=entry["id"])
+
+    def invalidate(self, paths: list[str], recursive: bool) -> None:
+        for batch in in_batches(paths):
+            self.change("invalidate", paths=batch, recursive=recursive)
+
+    def change(self, route: str, **body: Any) -> Entry:
+        try:
+            done: Entry = self._masters.post(route, body, self._change_headers)
+            return done
+        finally:
+            for path in (*body.get("paths", ()), *(body[name] for name in ("path", "source", "destination") if name in body)):
+                self.on_change(path, route in _MAY_CHANGE_SUBTREE)

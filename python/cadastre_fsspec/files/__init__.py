@@ -1,0 +1,1 @@
+"""Reading and writing one file. Start with reading.py and writing.py."""

@@ -1,0 +1,273 @@
+"""The file objects for writing."""
+
+import io
+import logging
+import sys
+import weakref
+from contextlib import suppress
+from typing import Any, Callable, Optional
+
+from ..drivers.kinds import is_s3
+from ..drivers.objects import error_code, has_own_stamp
+from .endings import Closer, Ending, Failure
+from .exits import Outcome, is_success
+from .writing import Draft
+
+_LOG = logging.getLogger("cadastre_fsspec")
+
+
+class _Upload:
+    """The bytes of a NewFile on their way to the store. It is either published or discarded, once."""
+
+    def __init__(self, draft: Draft, out: Any, autocommit: bool) -> None:
+        self.out = out
+        self._draft = draft
+        self._autocommit = autocommit
+        self._path = draft.destination
+        self.ending = Ending()
+        self.settled = False
+        self._discarded = False
+        self.wanted = False  # Whether to publish the file if it is never closed.
+        self._interrupted = False  # Whether the last bytes came from a writer whose block had failed.
+        self._unnoticed = False  # Whether that failure looks like a success to the caller.
+
+    def note_write(self) -> None:
+        """Some writers complete their format after an exception, and leave the file open."""
+        failure = self.ending.failure()
+        exception = failure.exception if failure and failure.closer is Closer.FAILED_WRITER else None
+        self._interrupted = exception is not None
+        self._unnoticed = isinstance(exception, GeneratorExit) or is_success(exception)
+
+    def close(self, exception: Optional[BaseException]) -> None:
+        """`exception` has ended the file's own `with` block."""
+        if self.settled:
+            return
+        failure = self.ending.failure() if exception is None else Failure(exception, Closer.FAILED_WRITER)
+        outcome = self.ending.outcome_of_program()
+        if failure and failure.closer is not Closer.PROGRAM:
+            self.discard()
+            _report_discarded(failure, self._path)
+        elif outcome is Outcome.FAILURE or sys.is_finalizing() and is_s3(self._draft.uri):
+            self.discard()
+            _LOG.warning("%s was not written, because the program ended without closing it", self._path)
+        elif self._autocommit:
+            self.commit()
+            if failure:
+                _LOG.warning("%s was published, and may be incomplete, because the program closed it while it handled %s. "
+                             "A `with` block keeps the old file after an exception", self._path, type(failure.exception).__name__)
+            elif outcome is Outcome.UNKNOWN:
+                _LOG.warning("%s was published at exit, and may be incomplete if the program has failed", self._path)
+        else:
+            self._end(self.out.close)
+
+    def check_not_discarded(self) -> None:
+        if self._discarded:
+            raise OSError(f"{self._path} cannot be committed: writing it has failed")
+
+    def commit(self) -> None:
+        self.check_not_discarded()
+        if not self.settled:
+            self._end(self._store_object if is_s3(self._draft.uri) else self.out.close)
+            self.settled = True
+            self._draft.publish()
+
+    def _store_object(self) -> None:
+        try:
+            self._send_object()
+        except OSError:  # A repeated PUT gets a 412. For a repeated completion, the error differs between stores.
+            if not (self._draft.exclusive and not self._draft.is_move and has_own_stamp(self.out)):
+                raise
+            self.out.closed = True
+
+    def _send_object(self) -> None:
+        out = self.out
+        if out.tell() == 0:
+            # For an empty file, s3fs leaves out the arguments of `open`, such as the encryption, and the condition.
+            out.closed = True
+            out.discard()
+            out.fs.touch(out.path, **out.kwargs | out.s3_additional_kwargs)
+        else:
+            out.close()
+            if not self._autocommit:
+                out.commit()
+
+    def _end(self, step: Callable[[], None]) -> None:
+        try:
+            step()
+        except BaseException as error:
+            self.discard(upload_failed=True)
+            # s3fs recognizes a lost exclusive upload only by a field that stores other than AWS leave out.
+            if self._draft.exclusive and error_code(error) == "PreconditionFailed":
+                raise FileExistsError(f"File exists: {self._path}") from error
+            raise
+
+    def discard(self, upload_failed: bool = False) -> None:
+        if self.settled:
+            return
+        self.settled = self._discarded = True
+        with suppress(Exception):
+            if not is_s3(self._draft.uri):
+                self.out.close()
+            else:
+                self.out.closed = True  # Else its finalizer would publish a part of the file.
+                if not sys.is_finalizing():  # The thread of s3fs has stopped by then, so a request would never return.
+                    self.out.discard()
+        if upload_failed and is_s3(self._draft.uri):
+            self._draft.withdraw_after_failed_upload()
+        else:
+            self._draft.abort()
+
+    def __del__(self) -> None:
+        """Programs rely on files that they never close, as DuckDB does for compressed output."""
+        try:
+            if self._unnoticed and not self.settled:
+                _LOG.warning("%s was not written, because its writer's `with` block did not reach its end", self._path)
+            elif self.wanted and self._autocommit and not self._interrupted:
+                self.close(None)
+            self.discard()
+        except Exception as error:
+            _LOG.warning("%s was never closed, and was not written: %s", self._path, error)
+
+
+def _report_discarded(failure: Failure, path: str) -> None:
+    """Stays silent only if the writer's own exception tells the caller. GeneratorExit and the exit code 0 look like a success."""
+    exception = failure.exception
+    if failure.closer is not Closer.FAILED_WRITER:
+        message = (f"{path} was not written, because it was closed during the handling of {type(exception).__name__}, and may be "
+                   "incomplete. If it is complete, close it before that exception or after its handler, or open it in the handler")
+        _LOG.warning("%s", message)  # Wrappers and finalizers may ignore an error of `close`.
+        if failure.closer is Closer.UNKNOWN_FOR_PROGRAM and isinstance(exception, Exception):
+            raise OSError(message)
+    elif isinstance(exception, GeneratorExit):
+        raise OSError(f"{path} was not written, because its generator was closed inside the `with` block. "
+                      "If the file is complete then, catch GeneratorExit inside the block")
+    elif is_success(exception):
+        _LOG.warning("%s was not written, because the program exited inside the `with` block", path)
+
+
+# The collector finalizes a cycle in any order. This keeps each upload out of its file's cycle, so that wrappers flush first.
+_uploads: dict["weakref.ref[NewFile]", _Upload] = {}
+
+
+class NewFile(io.BufferedIOBase):
+    """A file that is being written. `close` publishes it, or `commit` in a transaction. A write that fails discards it."""
+
+    def __init__(self, draft: Draft, out: Any, autocommit: bool) -> None:
+        self._upload = _uploads[weakref.ref(self, _uploads.pop)] = _Upload(draft, out, autocommit)
+        self._wrappers: list["weakref.ref[Any]"] = []
+        self.failure: Optional[BaseException] = None  # A wrapper sets this to make `close` discard the file.
+        self.deleted = False
+        self.autocommit = autocommit
+        self.path = draft.destination
+
+    def writable(self) -> bool:
+        return True
+
+    def write(self, data: Any) -> int:
+        if self.closed:
+            raise ValueError(f"{self.path} is closed")
+        # PyArrow drops an unwritten file if it rejects a schema or an option. That must not empty the old file.
+        self._upload.wanted = not self.deleted
+        self._upload.note_write()
+        try:
+            return int(self._upload.out.write(data))
+        except BaseException:
+            self.discard()
+            raise
+
+    def tell(self) -> int:
+        return int(self._upload.out.tell())
+
+    def close(self) -> None:
+        if not self.closed:
+            super().close()
+            self._upload.close(self.failure)
+
+    def mark_deleted(self) -> None:
+        """The program has deleted the path, as DuckDB does after a failure. Only `close` can still publish the file."""
+        self.deleted, self._upload.wanted = True, False
+
+    def wrapped_by(self, wrapper: Any) -> None:
+        self._wrappers.append(weakref.ref(wrapper))
+
+    def finish(self) -> None:
+        """Prepares the commit of a transaction. A wrapper that is still open may hold the end of the file."""
+        for reference in reversed(self._wrappers):
+            if wrapper := reference():
+                wrapper.close()
+        self._upload.check_not_discarded()
+
+    def commit(self) -> None:
+        super().close()
+        self._upload.commit()
+
+    def discard(self) -> None:
+        """Leaves the path as it was before this file was opened."""
+        super().close()
+        self._upload.discard()
+
+    def __enter__(self) -> "NewFile":
+        self._upload.ending.has_block = True
+        return super().__enter__()
+
+    def __exit__(self, kind: Any, failure: Optional[BaseException], *rest: Any) -> None:
+        if kind is not None:
+            super().close()
+            self._upload.close(kind() if failure is None else failure)
+        self.close()
+
+    def __del__(self) -> None:
+        """Leaves the decision to the finalizer of the upload."""
+
+
+class NewCompressedFile(io.BufferedIOBase):
+    """Publishes or discards the NewFile below a compressor. Most compressors would leave it to its finalizer."""
+
+    def __init__(self, file: NewFile, compressor: Any) -> None:
+        self._file = file
+        self._compressor = compressor
+
+    def writable(self) -> bool:
+        return True
+
+    def write(self, data: Any) -> Any:
+        return self._compressor.write(data)
+
+    def tell(self) -> int:
+        return int(self._compressor.tell())
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self._compressor, name)
+
+    def close(self) -> None:
+        if not self.closed:
+            super().close()
+            try:
+                self._compressor.close()
+            except BaseException:
+                self._file.discard()
+                if not self._file.failure or isinstance(self._file.failure, GeneratorExit):  # Else report the first exception.
+                    raise
+            self._file.close()
+
+    def __enter__(self) -> "NewCompressedFile":
+        self._file.__enter__()
+        return super().__enter__()
+
+    def __exit__(self, kind: Any, failure: Optional[BaseException], *rest: Any) -> None:
+        if kind is not None:
+            self._file.failure = failure or kind()
+        self.close()
+
+
+class NewTextFile(io.TextIOWrapper):
+    """Passes the failure of a `with` block on to the NewFile below it, where TextIOWrapper would only close that."""
+
+    def __enter__(self) -> "NewTextFile":
+        self.buffer.__enter__()
+        return super().__enter__()
+
+    def __exit__(self, kind: Any, value: Any, traceback: Any) -> None:
+        if kind is not None:
+            self.buffer.__exit__(kind, value, traceback)
+        self.close()

@@ -1,0 +1,1 @@
+"""The stream of new files behind the Spark source. Start with stream.py. Nothing here imports Spark."""

@@ -24,7 +24,8 @@ from cadastre_fsspec.cluster.masters import Masters
 fsspec.register_implementation("cadastre", CadastreFileSystem, clobber=True)
 if "endpoint_url" in fsspec.config.conf.get("s3", {}) and fsspec.__version__ < "2023.3":  # That s3fs lacks the option.
     os.environ["FSSPEC_CONFIG_DIR"] = (_configuration := TemporaryDirectory()).name  # For child processes.
-    fsspec.config.conf["s3"] = {"client_kwargs": {"endpoint_url": os.environ.pop("FSSPEC_S3_ENDPOINT_URL")}}
+    fsspec.config.conf["s3"] = {"client_kwargs": {"endpoint_url": os.environ.pop("FSSPEC_S3_ENDPOINT_URL")},
+                                "s3_additional_kwargs": {"ACL": "private"}}  # It would send an empty ACL, which s3proxy refuses.
     Path(_configuration.name, "s3.json").write_text(json.dumps(fsspec.config.conf))
 
 S3Calls = list[tuple[str, dict[str, Any], Any]]

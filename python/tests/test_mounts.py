@@ -8,6 +8,7 @@ from datetime import datetime, timezone
 from pathlib import Path
 from typing import Any, Callable, Iterator
 
+import fsspec
 import pytest
 
 from cadastre_fsspec import CadastreFileSystem
@@ -35,7 +36,9 @@ def mount(fs: CadastreFileSystem) -> Iterator[Mount]:
 
 @pytest.fixture
 def memory_fs(options: dict[str, Any]) -> CadastreFileSystem:
-    return CadastreFileSystem(**options, store_options={"s3": {"endpoint_url": os.environ["MEMORY_S3_ENDPOINT"]}})
+    endpoint = {"endpoint_url": os.environ["MEMORY_S3_ENDPOINT"]}
+    s3 = endpoint if "endpoint_url" in fsspec.config.conf.get("s3", {}) else {"client_kwargs": endpoint, "s3_additional_kwargs": {}}
+    return CadastreFileSystem(**options, store_options={"s3": s3})
 
 
 @pytest.fixture
@@ -102,16 +105,11 @@ def test_a_move_between_disks_keeps_their_extended_attributes(
     assert os.getxattr(tmp_path / "a", "user.checksum") == b"\xff"
 
 
-def test_a_move_that_would_lose_an_extended_attribute_is_refused(
-        fs: CadastreFileSystem, local: Place, mount: Mount, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_move_keeps_an_attribute_that_is_not_text(fs: CadastreFileSystem, local: Place, mount: Mount, tmp_path: Path) -> None:
     fill(fs, local, "a")
-    refresh = fs._namespace.refresh
-    binary = {"xattrs": [{"name": "user.key", "base64": "/w=="}]}  # The HTTP API cannot set one.
-    monkeypatch.setattr(fs._namespace, "refresh", lambda *arguments, **more: (
-        entry := refresh(*arguments, **more)) and entry | binary)
-    with pytest.raises(OSError, match="user.key, whose value is not text"):
-        fs.mv(local.path + "/a", mount(tmp_path) + "/a")
-    assert files_in(fs, local) == {"a": "a"} and not os.listdir(tmp_path)
+    fs._namespace.change("attributes", path=local.path + "/a", binaryXattrs={"user.key": "/w=="})
+    fs.mv(local.path + "/a", target := mount(tmp_path) + "/a")
+    assert fs.info(target)["xattrs"] == [{"name": "user.key", "base64": "/w=="}]
 
 
 @pytest.mark.s3

@@ -23,7 +23,7 @@ from ..drivers.versions import VersionFile
 from ..errors import Refusal, code_of
 from ..files.attributes import inherit_in_cluster
 from ..files.downloads import local_target
-from ..files.moved import check_movable, keep_time_in_cluster, keep_xattrs
+from ..files.moved import keep_time_in_cluster, keep_xattrs
 from ..files.newfile import NewFile
 from ..files.reading import Reader, check_complete, readable
 from ..files.writing import Writer, is_listed, temporary_beside
@@ -244,7 +244,6 @@ class Mover:
         if entry["type"] == "directory":
             self._move_children(entry, target, None)
         else:
-            check_movable(entry)
             self._copier.copy(entry, target, self._options, moving=True, exclusive=not self._overwrite)
             self._delete_moved(entry, target)
 
@@ -254,7 +253,6 @@ class Mover:
         source = directory["name"]
         children = [child["name"] for child in self._namespace.children(source, fresh=True) if is_listed(child)]
         pairs = [(child, posixpath.join(target, posixpath.basename(child))) for child in children]
-        check_movable(directory)
         plan = self._copier.check(pairs, moving=True)  # A link among them may lead to its own target.
         created = self._namespace.create("mkdir", target, mode="0700")["changed"]
         if created:  # A repeated move finds the directory, and leaves its attributes alone.

@@ -20,11 +20,11 @@ def first_span(driver: Any, path: str, size: int, options: dict[str, Any], whole
         return None
     if whole:
         return 0, min(size, block)
-    if (options.get("cache_type") or getattr(driver, "default_cache_type", "")) in _EXACT_CACHES:
-        return None
-    if size <= min(block, _MAX_WHOLE_BYTES):
+    cache = options.get("cache_type") or getattr(driver, "default_cache_type", "")
+    if size <= min(block, _MAX_WHOLE_BYTES) and cache not in _EXACT_CACHES:
         return 0, size
-    return (max(0, size - _FOOTER_BYTES), size) if path.endswith(_READ_FROM_THE_END) else None
+    # The cache `parts` has the footer already.
+    return (max(0, size - _FOOTER_BYTES), size) if path.endswith(_READ_FROM_THE_END) and cache != "parts" else None
 
 
 class RecentChecks:

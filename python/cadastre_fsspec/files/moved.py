@@ -16,17 +16,13 @@ from ..drivers.stores import local_path
 _LOG = logging.getLogger("cadastre_fsspec")
 
 
-def check_movable(source: Entry) -> None:
-    """The HTTP API sets only text."""
-    for xattr in source.get("xattrs", []):
-        if "text" not in xattr:
-            raise OSError(f"Cannot move {source['name']} to another mount with its extended attribute {xattr['name']}, whose value "
-                          "is not text. Remove it with `cadastre fs xattr remove`, and set it again after the move")
-
-
 def keep_xattrs(namespace: Namespace, source: Entry, path: str, uri: str) -> None:
-    if xattrs := {xattr["name"]: xattr["text"] for xattr in source.get("xattrs", [])}:
-        namespace.change("attributes", path=path, xattrs=xattrs)
+    fields: dict[str, dict[str, str]] = {}  # Masters before 0.5.0 refuse `binaryXattrs`.
+    for xattr in source.get("xattrs", []):
+        field, form = ("xattrs", "text") if "text" in xattr else ("binaryXattrs", "base64")
+        fields.setdefault(field, {})[xattr["name"]] = xattr[form]
+    if fields:
+        namespace.change("attributes", path=path, **fields)
     old = local_path(source.get("storeUri", ""))
     with _or_warn(source, "the extended attributes that it has on its disk"):
         for name in _user_xattrs(old):

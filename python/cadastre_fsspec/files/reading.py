@@ -151,6 +151,7 @@ class Reader:
         if first < last and not options and (located := self._locate_listed(entry, {})):
             protocol, driver, path, listed = located
             if part := get_listed(partial(protocol.get, driver, path), (first, last), listed):
+                self._recent.add(entry["storeUri"], part[1])
                 return part[0]
         return self._read_range(entry, self._size_in_store(entry, options), start, end, options)
 

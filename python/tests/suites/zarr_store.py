@@ -17,7 +17,8 @@ class TestStore(StoreTests):
     @pytest.fixture
     def store_kwargs(self, url: str) -> dict[str, Any]:
         self.direct = fsspec.get_mapper(url + "/store")
-        store = FsspecStore.from_url(url + "/store", {"skip_instance_cache": True})
+        self.direct.fs.clear_instance_cache()  # Each test has its own event loop.
+        store = FsspecStore.from_url(url + "/store")
         return {"fs": store.fs, "path": store.path}
 
     async def set(self, store: Any, key: str, value: Any) -> None:

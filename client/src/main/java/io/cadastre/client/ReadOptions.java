@@ -18,10 +18,10 @@ import java.util.OptionalLong;
  * @param defaultSyncIntervalMillis the same for the sync interval
  * @param allowStale if the store gives no result within half of the call's timeout, return the
  *     known metadata with a {@link Served#staleReason} instead of failing
- * @param freshTables whatever the interval, compare the logs of Delta, Iceberg, Hudi and Spark's
- *     file sink with the store on every access, and likewise everything else inside such a table
- *     except for the status of a known data file. A master of a release without this option ignores
- *     it
+ * @param freshTables whatever the interval, compare the logs of Delta, Iceberg, Hudi, Paimon, Lance
+ *     and Spark's file sink with the store on every access, and likewise everything else inside
+ *     such a table except for the status of a known data file. A master of a release without this
+ *     option ignores it
  */
 public record ReadOptions(
     LoadType loadType,

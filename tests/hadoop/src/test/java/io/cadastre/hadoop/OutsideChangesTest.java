@@ -32,7 +32,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ExtendWith(HadoopMaster.class)
 class OutsideChangesTest {
   /**
-   * Two commits of each format: Delta, Hudi 0.x, Hudi 1.x, Iceberg, Paimon, and Spark's file sink.
+   * Two commits of each format: Delta, Hudi 0.x, Hudi 1.x, Iceberg, Paimon, Lance, and Spark's file
+   * sink.
    */
   private static final String COMMITS =
       """
@@ -44,6 +45,7 @@ class OutsideChangesTest {
       metadata, 00000-5a1c.metadata.json, 00001-77be.metadata.json
       snapshot, snapshot-1, snapshot-2
       schema, schema-0, schema-1
+      _versions, 1.manifest, 2.manifest
       _spark_metadata, 0, 1
       """;
 
@@ -144,6 +146,7 @@ class OutsideChangesTest {
         "_spark_metadata",
         "metadata/version-hint.text",
         "metadata/v1.gz.metadata.json",
+        "_versions/18446744073709551614.manifest",
         "schema/schema-0",
         "snapshot/snapshot-1"
       })
@@ -164,6 +167,8 @@ class OutsideChangesTest {
         "snapshot/LATEST",
         "snapshot/EARLIEST",
         "branch/branch-b/snapshot/LATEST",
+        "_versions/latest_version_hint.json",
+        "_refs/tags/daily.json",
         "tag/tag-daily",
         "consumer/consumer-job"
       })

@@ -21,30 +21,38 @@ final class TableLayouts {
   private static final Set<String> LOG_DIRECTORIES =
       Set.of("_delta_log", ".hoodie", "_spark_metadata");
 
-  /** Of Iceberg and Paimon. These names are common, so only the files in them show a log. */
-  private static final List<String> POSSIBLE_LOGS = List.of("metadata", "schema", "snapshot");
+  /** Of Iceberg, Paimon and Lance. These names are common, so only the files in them show a log. */
+  private static final List<String> POSSIBLE_LOGS =
+      List.of("metadata", "schema", "snapshot", "_versions");
 
   private static final String ICEBERG_VERSION = "version-hint\\.text|\\.metadata\\.json";
+  private static final String LANCE_VERSION = "^\\d+\\.manifest$";
+
+  /** Lance's tags and branches, which can be rewritten. */
+  private static final Set<String> LANCE_REFERENCES = Set.of("tags", "branches");
 
   /**
    * The files that say which versions exist or are in use, by the name of their directory. They can
-   * be rewritten, unlike manifests, which have unique names. All but the first are Paimon's.
+   * be rewritten, unlike Iceberg's manifests, which have unique names. The last four are Paimon's.
    */
   private static final Map<String, Pattern> VERSION_FILES =
       Map.of(
           "metadata", Pattern.compile(ICEBERG_VERSION),
+          "_versions", Pattern.compile(LANCE_VERSION + "|^latest_version_hint\\."),
           "schema", Pattern.compile("^schema-\\d+$"),
           "snapshot", Pattern.compile("^(snapshot-\\d+|LATEST|EARLIEST)$"),
           "tag", Pattern.compile("^tag-"),
           "consumer", Pattern.compile("^consumer-"));
 
   /**
-   * Iceberg's versions, manifests and manifest lists, Paimon's schemas and snapshots, and the
-   * checksum files that Hadoop puts beside them.
+   * Iceberg's versions, manifests and manifest lists, Paimon's schemas and snapshots, Lance's
+   * versions, and the checksum files that Hadoop puts beside them.
    */
   private static final Pattern LOG_FILE =
       Pattern.compile(
           ICEBERG_VERSION
+              + "|"
+              + LANCE_VERSION
               + "|-m\\d+\\.avro|snap-\\d+-.*\\.avro"
               + "|^\\.?(schema|snapshot)-\\d+(\\.crc)?$");
 
@@ -62,13 +70,19 @@ final class TableLayouts {
   /** Whether the names in a path show that it is a log or a part of one. It need not exist. */
   static boolean isInLog(NamespacePath path) {
     for (int i = 0; i < path.depth(); i++) {
-      if (LOG_DIRECTORIES.contains(path.component(i))) {
+      if (LOG_DIRECTORIES.contains(path.component(i)) || isLanceReferences(path, i)) {
         return true;
       }
     }
     Pattern versions =
         path.depth() > 1 ? VERSION_FILES.get(path.component(path.depth() - 2)) : null;
     return versions != null && versions.matcher(path.name()).find();
+  }
+
+  private static boolean isLanceReferences(NamespacePath path, int index) {
+    return index > 0
+        && path.component(index - 1).equals("_refs")
+        && LANCE_REFERENCES.contains(path.component(index));
   }
 
   static boolean mayBeLog(NamespacePath path) {

@@ -8,6 +8,7 @@ import io.cadastre.core.api.proto.CallResponse;
 import io.cadastre.core.api.proto.Delete;
 import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.api.proto.FileStatus;
+import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.testing.Waits;
@@ -24,6 +25,7 @@ import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** `fs cat` and `fs cp`: what they ask the master, and where the bytes go. */
 final class CopyCommandsTest {
@@ -387,5 +390,43 @@ final class CopyCommandsTest {
     assertThat(cli.run("fs", "cp", "file:" + home, "/m/f").err()).contains("is a directory");
     assertThat(cli.run("fs", "cp", "file:" + home + "/none", "/m/f").exit()).isEqualTo(8);
     assertThat(calls).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"cat", "head", "tail", "get", "cp"})
+  void aReadOfContentsDoesNotTrustACachedAbsence(String command) throws IOException {
+    Files.writeString(stored, "bytes");
+    master.answer =
+        call ->
+            call.getGetStatus().getSync().getLoadType() == LoadType.ALWAYS
+                ? CallResponse.newBuilder().setStatus(status)
+                : FakeMaster.error(ErrorCode.NOT_FOUND, "cached");
+
+    Result result =
+        List.of("get", "cp").contains(command)
+            ? cli.run("fs", command, "/m/f", "file:" + home.resolve("copy"))
+            : cli.run("fs", command, "/m/f");
+
+    assertThat(result.exit()).isZero();
+  }
+
+  @Test
+  void putTakesANameThatAnotherProgramHasDeleted() throws IOException {
+    status.setKind(InodeKind.DIRECTORY);
+    AtomicBoolean synced = new AtomicBoolean();
+    var otherwise = master.answer;
+    master.answer =
+        call -> {
+          if (call.getGetStatus().getPath().equals("/m/local")) {
+            synced.set(call.getGetStatus().getSync().hasIntervalMillis());
+            return FakeMaster.error(ErrorCode.NOT_FOUND, "deleted");
+          }
+          return call.hasCreateFile() && !synced.get()
+              ? FakeMaster.error(ErrorCode.ALREADY_EXISTS, "cached")
+              : otherwise.apply(call);
+        };
+
+    assertThat(cli.run("fs", "put", local("bytes").toString(), "/m").exit()).isZero();
+    assertThat(stored).hasContent("bytes");
   }
 }

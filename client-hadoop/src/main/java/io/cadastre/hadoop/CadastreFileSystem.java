@@ -310,13 +310,24 @@ public final class CadastreFileSystem extends FileSystem {
   @Override
   public FileStatus getFileStatus(Path path) throws IOException {
     Copies.beforeStatus(qualified(path));
-    Entry entry = find(path, cluster::requestedStatus);
+    Entry entry = find(path, this::requestedStatus);
     if (entry.isUploading()) {
       throw new FileNotFoundException(entry.path() + " does not exist until its upload ends");
     } else if (entry.isDirectory()) {
       Copies.afterStatusOfDirectory(side, qualified(path));
     }
     return entry.status(root);
+  }
+
+  private Entry requestedStatus(String path) throws IOException {
+    try {
+      return cluster.requestedStatus(path);
+    } catch (Refusal e) {
+      if (e.is("NOT_FOUND") && Routine.current().looksUpSource() && cluster.findsInStore(path)) {
+        return cluster.status(path);
+      }
+      throw e;
+    }
   }
 
   @Override
@@ -394,8 +405,7 @@ public final class CadastreFileSystem extends FileSystem {
 
   @Override
   public FileChecksum getFileChecksum(Path path, long length) throws IOException {
-    Path store = Stores.path(Reads.readable(find(path, cluster::status)).storeUri());
-    return stores.of(store).getFileChecksum(store, length);
+    return find(path, name -> reads.checksum(name, length));
   }
 
   @Override
@@ -499,7 +509,9 @@ public final class CadastreFileSystem extends FileSystem {
         name -> {
           Copies.beforeMkdirs(side, qualified(path));
           trashRoots.beforeMkdirs(qualified(path));
-          Map<String, Object> done = cluster.create("mkdir", mode, "path", name, "parents", true);
+          Map<String, Object> done =
+              cluster.verifyingConflict(
+                  name, () -> cluster.create("mkdir", mode, "path", name, "parents", true));
           cluster.savings().ofMkdirs(name, Boolean.TRUE.equals(done.get("changed")));
           return done;
         });
@@ -588,13 +600,25 @@ public final class CadastreFileSystem extends FileSystem {
   private void rename(String from, String to, boolean overwrite) throws IOException {
     cluster.savings().ofRename(from, to);
     try {
-      if (overwrite) {
-        cluster.replace(from, to);
-      } else {
-        changeStored(from, "rename", "source", from, "destination", to);
+      try {
+        sendRename(from, to, overwrite);
+      } catch (Refusal e) {
+        if (!e.is("NOT_FOUND") || !cluster.findsInStore(from)) {
+          throw e;
+        }
+        sendRename(from, to, overwrite);
       }
     } catch (Refusal e) {
       throw e.forHadoop(to);
+    }
+  }
+
+  private void sendRename(String from, String to, boolean overwrite) throws IOException {
+    if (overwrite) {
+      cluster.replace(from, to);
+    } else {
+      cluster.verifyingConflict(
+          to, () -> changeStored(from, "rename", "source", from, "destination", to));
     }
   }
 

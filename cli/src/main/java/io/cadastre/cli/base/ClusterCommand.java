@@ -2,9 +2,13 @@ package io.cadastre.cli.base;
 
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MetadataClientBuilder;
+import io.cadastre.client.ReadOptions;
+import io.cadastre.core.api.proto.FileStatus;
+import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.Json;
+import io.cadastre.core.path.NamespacePath;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Optional;
@@ -94,6 +98,15 @@ public abstract class ClusterCommand extends CliCommand {
   /** As whom it calls; empty: as whoever runs it. */
   protected Optional<String> actingUser() {
     return Optional.ofNullable(context().options().user());
+  }
+
+  /** The status of a file whose contents are needed. The store must confirm that it is missing. */
+  protected final FileStatus statusOfSource(MetadataClient client, NamespacePath path) {
+    ReadOptions options =
+        ReadingOptions.of(spec())
+            .map(reading -> reading.withLevel(ReadOptions.DEFAULT, address.configuration()))
+            .orElse(ReadOptions.DEFAULT);
+    return client.getStatus(path.toString(), options.withLoadType(LoadType.ALWAYS)).value();
   }
 
   /** The cluster of this run. */

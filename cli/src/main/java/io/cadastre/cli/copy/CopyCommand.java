@@ -59,10 +59,9 @@ abstract class CopyCommand extends TransferCommand {
     return several() || destination().endsWithSlash();
   }
 
-  private static Path sourceFile(MetadataClient client, CopyEnd source) {
+  private Path sourceFile(MetadataClient client, CopyEnd source) {
     if (!source.isLocal()) {
-      String path = source.path().toString();
-      return StoreFiles.readable(path, client.getStatus(path).value());
+      return StoreFiles.readable(source.path().toString(), statusOfSource(client, source.path()));
     }
     if (Files.isDirectory(source.local())) {
       throw new MetadataException(

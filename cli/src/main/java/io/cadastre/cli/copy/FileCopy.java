@@ -3,6 +3,7 @@ package io.cadastre.cli.copy;
 import io.cadastre.cli.base.CliFailure;
 import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.cli.base.Output;
+import io.cadastre.cli.base.PathKind;
 import io.cadastre.cli.format.SizeText;
 import io.cadastre.client.CompleteOptions;
 import io.cadastre.client.DeleteOptions;
@@ -31,6 +32,7 @@ import java.util.Set;
  */
 public final class FileCopy {
   private static final int STEP_BYTES = 1 << 20;
+  private static final ReadOptions SYNCED = ReadOptions.DEFAULT.withSyncIntervalMillis(0);
 
   /** How long a command that is terminated waits for a master. */
   private static final Duration FORGET_TIMEOUT = Duration.ofSeconds(5);
@@ -73,7 +75,7 @@ public final class FileCopy {
       MetadataClient client, NamespacePath target, boolean replace, boolean parents) {
     NamespacePath path = replace ? target.parent().child(PendingFile.temporaryName()) : target;
     try (Unfinished begun = new Unfinished()) {
-      Done created = create(client, path, parents);
+      Done created = claim(client, path, parents);
       Draft draft = new Draft(client, path, created.getInodeId(), target);
       begun.add(draft::forget);
       Path stored = StoreFiles.at(target.toString(), created.getStoreUri());
@@ -92,6 +94,19 @@ public final class FileCopy {
       return bytes;
     } catch (IOException e) {
       throw failure(target, e);
+    }
+  }
+
+  /** Another program may have deleted the file that has this name in the namespace. */
+  private static Done claim(MetadataClient client, NamespacePath path, boolean parents) {
+    try {
+      return create(client, path, parents);
+    } catch (MetadataException e) {
+      if (e.code() != ErrorCode.ALREADY_EXISTS
+          || PathKind.at(client.withReadOptions(SYNCED), path).isPresent()) {
+        throw e;
+      }
+      return create(client, path, parents);
     }
   }
 
@@ -152,7 +167,7 @@ public final class FileCopy {
     void syncTarget() {
       try {
         if (replaces()) {
-          client.getStatus(target.toString(), ReadOptions.DEFAULT.withSyncIntervalMillis(0));
+          client.getStatus(target.toString(), SYNCED);
         }
       } catch (MetadataException e) {
         // The target is new, or the rename will report the problem.

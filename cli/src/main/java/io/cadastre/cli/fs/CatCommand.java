@@ -35,7 +35,7 @@ final class CatCommand extends EachPathCommand {
 
   @Override
   protected ExitCodes run(MetadataClient client, NamespacePath path) {
-    FileStatus status = client.getStatus(path.toString()).value();
+    FileStatus status = statusOfSource(client, path);
     Path file = StoreFiles.readable(path.toString(), status);
     long bytes;
     try (InputStream in = Files.newInputStream(file)) {

@@ -62,7 +62,7 @@ abstract class PartCommand extends EachPathCommand {
 
   @Override
   protected ExitCodes run(MetadataClient client, NamespacePath path) {
-    Path file = StoreFiles.readable(path.toString(), client.getStatus(path.toString()).value());
+    Path file = StoreFiles.readable(path.toString(), statusOfSource(client, path));
     if (several()) {
       output().line((shown ? "\n" : "") + "==> " + output().name(path.toString()) + " <==");
       shown = true;

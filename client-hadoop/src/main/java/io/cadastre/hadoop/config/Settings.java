@@ -32,8 +32,11 @@ public final class Settings {
   public static final String ICEBERG_CHECK = "fs.cadastre.iceberg.check";
   public static final String LENGTH_CHECK = "fs.cadastre.length.check";
   public static final String COPY_CHECK = "fs.cadastre.copy.check";
+  static final String ABSENCE_CHECK = "fs.cadastre.absence.check";
   static final String LAZY_OPEN = "fs.cadastre.open.lazy";
   public static final String S3_FROM_MOUNT = "fs.cadastre.s3.from.mount";
+
+  public static final String SYNC_TABLES_HEADER = "Cadastre-Sync-Tables";
 
   private static final long COMMIT_WAIT_MILLIS = 3_000;
   // After a failover, an interrupted change can lock its path for over 30 s.
@@ -70,7 +73,7 @@ public final class Settings {
   public static Map<String, String> syncHeaders(Configuration configuration) throws IOException {
     String tables = flag(configuration, SYNC_TABLES, "true");
     Map<String, String> headers = new HashMap<>();
-    headers.put("Cadastre-Sync-Tables", tables);
+    headers.put(SYNC_TABLES_HEADER, tables);
     String interval = syncInterval(configuration);
     if (!interval.isEmpty()) {
       headers.put("Cadastre-Sync-Interval", interval);
@@ -191,6 +194,11 @@ public final class Settings {
   /** Whether a copy routine that the client does not recognize is kept from destroying files. */
   public static boolean checksCopies(Configuration configuration) throws IOException {
     return Boolean.parseBoolean(flag(configuration, COPY_CHECK, "true"));
+  }
+
+  /** Whether the store must confirm that a file to read or move is missing. */
+  public static boolean checksAbsence(Configuration configuration) throws IOException {
+    return Boolean.parseBoolean(flag(configuration, ABSENCE_CHECK, "true"));
   }
 
   /** Whether a plain {@code open} may leave the check of an object to the first read. */

@@ -133,7 +133,7 @@ public final class Masters {
   private <T> T ask(Request request, Reader<T> reader) throws IOException {
     long start = System.nanoTime();
     epochs.survey();
-    request.headers().putAll(syncHeaders);
+    syncHeaders.forEach(request.headers()::putIfAbsent);
     request
         .headers()
         .put("Cadastre-Progress", Math.max(1_000, timeoutMillis / REPORTS_PER_TIMEOUT) + "ms");

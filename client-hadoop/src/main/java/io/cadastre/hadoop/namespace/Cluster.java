@@ -21,6 +21,7 @@ import org.apache.hadoop.fs.permission.FsAction;
 import org.apache.hadoop.fs.permission.FsCreateModes;
 import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.security.UserGroupInformation;
+import org.apache.hadoop.util.functional.CallableRaisingIOE;
 
 /**
  * The cluster's calls that a file system needs, by namespace path. Errors that have a meaning in
@@ -43,12 +44,14 @@ public final class Cluster {
   private final Masters masters;
   private final StoreKinds kinds = new StoreKinds(this::mounts);
   private final String syncInterval;
+  private final boolean checksAbsence;
   private final String timeout;
   private final Map<String, String> listHeaders = new LinkedHashMap<>();
 
   public Cluster(Configuration configuration, UserGroupInformation user) throws IOException {
     masters = new Masters(configuration, Identity.headers(configuration, user));
     syncInterval = Settings.syncInterval(configuration);
+    checksAbsence = Settings.checksAbsence(configuration);
     timeout = Settings.timeoutMillis(configuration) + "ms";
     // A header, because masters of earlier releases refuse parameters that they do not know.
     listHeaders.put("Cadastre-Fields", Style.LISTED_FIELDS);
@@ -82,9 +85,98 @@ public final class Cluster {
     return masters.savings();
   }
 
-  /** A status for an open, a write or a copy. */
+  /** A status for a write or a copy. */
   public Entry status(String path) throws IOException {
-    return new Entry(masters.get("/v1/status", reading(path), AUXILIARY), kinds);
+    return auxiliaryStatus(reading(path));
+  }
+
+  private Entry auxiliaryStatus(Map<String, String> parameters) throws IOException {
+    return new Entry(masters.get("/v1/status", parameters, AUXILIARY), kinds);
+  }
+
+  /**
+   * The status of a path whose contents the caller needs. With the load type ALWAYS, the master
+   * looks a missing path up in the store exactly once, whether or not a sync is due. A known path
+   * costs no more than in {@link #status}.
+   */
+  public Entry source(String path) throws IOException {
+    if (!checksAbsence) {
+      return status(path);
+    }
+    Map<String, String> parameters = reading(path);
+    parameters.put("load-type", "ALWAYS");
+    return verifyingConflict(path, () -> auxiliaryStatus(parameters));
+  }
+
+  /** Like {@link #source}, for a caller to which a directory means "not found" too. */
+  public Entry sourceFile(String path) throws IOException {
+    Entry entry = source(path);
+    return !entry.isFile() && checksAbsence && wasStale(path) ? source(path) : entry;
+  }
+
+  /** Whether a source exists, although the caller's last call may have missed it. */
+  public boolean findsInStore(String path) throws IOException {
+    return checksAbsence && !syncsEveryCall() && ifPresent(() -> source(path)).isPresent();
+  }
+
+  private boolean syncsEveryCall() {
+    return syncInterval.matches("0+[a-z]*");
+  }
+
+  private static Optional<Entry> ifPresent(CallableRaisingIOE<Entry> lookup) throws IOException {
+    try {
+      return Optional.of(lookup.apply());
+    } catch (Refusal e) {
+      if (e.is("NOT_FOUND") || e.is("NOT_A_DIRECTORY")) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Makes a call, and repeats it once if only a stale entry at or above the path was in its way.
+   */
+  public <T> T verifyingConflict(String path, CallableRaisingIOE<T> call) throws IOException {
+    try {
+      return call.apply();
+    } catch (Refusal e) {
+      if ((e.is("ALREADY_EXISTS") || e.is("NOT_A_DIRECTORY")) && wasStale(path)) {
+        return call.apply();
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Refreshes the entry at a path, or the file above it. Returns whether the store has lost that
+   * entry, or has replaced it. At the interval 0, the caller's last call has just synced it.
+   */
+  public boolean wasStale(String path) throws IOException {
+    Optional<Entry> known = syncsEveryCall() ? Optional.empty() : knownAtOrAbove(path);
+    if (!known.isPresent()) {
+      return false;
+    }
+    Optional<Entry> now = ifPresent(() -> refresh(known.get().path()));
+    return !now.isPresent() || now.get().id() != known.get().id();
+  }
+
+  private Optional<Entry> knownAtOrAbove(String path) throws IOException {
+    Map<String, String> parameters = reading(path);
+    parameters.put("sync-interval", "-1");
+    parameters.put("load-type", "NEVER");
+    Map<String, String> headers = new LinkedHashMap<>(AUXILIARY);
+    headers.put(Settings.SYNC_TABLES_HEADER, "false");
+    try {
+      return Optional.of(new Entry(masters.get("/v1/status", parameters, headers), kinds));
+    } catch (Refusal e) {
+      if (e.is("NOT_FOUND")) {
+        return Optional.empty();
+      } else if (e.is("NOT_A_DIRECTORY")) {
+        return knownAtOrAbove(path.substring(0, path.lastIndexOf('/')));
+      }
+      throw e;
+    }
   }
 
   /** The status of an entry on which the caller has these rights; otherwise a refusal. */
@@ -118,7 +210,7 @@ public final class Cluster {
   public Entry refresh(String path) throws IOException {
     Map<String, String> parameters = reading(path);
     parameters.put("sync-interval", "0");
-    return new Entry(masters.get("/v1/status", parameters, AUXILIARY), kinds);
+    return auxiliaryStatus(parameters);
   }
 
   /** Like {@link #refresh}, but empty if the path does not exist or the call fails. */

@@ -16,11 +16,13 @@ import java.util.concurrent.TimeUnit;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.EtagSource;
 import org.apache.hadoop.fs.FSDataInputStream;
+import org.apache.hadoop.fs.FileChecksum;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.FutureDataInputStreamBuilder;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.impl.OpenFileParameters;
+import org.apache.hadoop.util.functional.FunctionRaisingIOE;
 import org.apache.hadoop.util.functional.FutureIO;
 
 /**
@@ -75,7 +77,7 @@ public final class Reads {
   }
 
   public FSDataInputStream open(String path, OpenFileParameters parameters) throws IOException {
-    Entry file = readable(cluster.status(path));
+    Entry file = readable(cluster.sourceFile(path));
     Path place = Stores.path(file.storeUri());
     Optional<PinnedStatuses> statuses =
         mayDeferCheck(file, parameters)
@@ -94,6 +96,17 @@ public final class Reads {
     return new FSDataInputStream(
         new PinnedStream(
             openInStore(stores.of(place), place, listed, parameters), () -> reopen(file, planned)));
+  }
+
+  /** Null if the store has no checksums. */
+  public FileChecksum checksum(String path, long length) throws IOException {
+    return inStore(
+        cluster,
+        readable(cluster.sourceFile(path)),
+        file -> {
+          Path place = Stores.path(file.storeUri());
+          return stores.of(place).getFileChecksum(place, length);
+        });
   }
 
   /** Whether s3a would open the file without a HEAD. */
@@ -121,23 +134,49 @@ public final class Reads {
 
   private FSDataInputStream openChecked(Entry cached, OpenFileParameters parameters)
       throws IOException {
+    return inStore(
+        cluster,
+        cached,
+        file -> {
+          if (checksIceberg && IcebergCheck.appliesTo(file)) {
+            try (FSDataInputStream metadata = open(file, parameters)) {
+              IcebergCheck.check(file, metadata);
+            }
+          }
+          return open(file, parameters);
+        });
+  }
+
+  /**
+   * Accesses a file in its store. The file is "not found" only if the cluster cannot find it
+   * either.
+   */
+  public static <T> T inStore(Cluster cluster, Entry cached, FunctionRaisingIOE<Entry, T> access)
+      throws IOException {
     Entry file = cached;
     for (int attempt = 1; ; attempt++) {
       try {
-        if (checksIceberg && IcebergCheck.appliesTo(file)) {
-          try (FSDataInputStream metadata = open(file, parameters)) {
-            IcebergCheck.check(file, metadata);
-          }
-        }
-        return open(file, parameters);
+        return access.apply(file);
       } catch (FileNotFoundException e) {
-        if (attempt == MAX_ATTEMPTS) {
-          throw e;
-        }
         // Waits for a rename that is replacing the file, and fails if the file is gone.
         file = readable(cluster.refresh(file.path()));
+        if (attempt == MAX_ATTEMPTS) {
+          throw unreachable(file, e.getMessage());
+        }
       }
     }
+  }
+
+  /** Has no cause, because a caller that skips missing files may search the causes. */
+  private static IOException unreachable(Entry file, String reason) {
+    return new IOException(
+        "The cluster has "
+            + file.path()
+            + ", but this host cannot find it at "
+            + file.storeUri()
+            + ". Check this host's mounts, endpoint and permissions, and `cadastre fs sync-status`"
+            + " for blocked deletions: "
+            + reason);
   }
 
   private FSDataInputStream open(Entry file, OpenFileParameters parameters) throws IOException {

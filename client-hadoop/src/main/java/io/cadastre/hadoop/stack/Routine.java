@@ -145,6 +145,11 @@ public final class Routine {
         || (depth == 1 && is(outermost, Method.FILE_COPY) && !has(Method.CHECK_DESTINATION));
   }
 
+  /** Whether a status may be that of a source of {@code FileUtil.copy}. */
+  public boolean looksUpSource() {
+    return has(Method.FILE_COPY) && !has(Method.CHECK_DESTINATION);
+  }
+
   private boolean readsShellDestination() {
     return has(Method.SHELL_DESTINATION);
   }

@@ -6,7 +6,6 @@ import io.cadastre.hadoop.namespace.Entry;
 import io.cadastre.hadoop.read.Reads;
 import io.cadastre.hadoop.store.Place;
 import io.cadastre.hadoop.store.Stores;
-import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.Map;
@@ -44,18 +43,16 @@ public final class ClusterSide implements Side {
 
   @Override
   public Version version(Path path) throws IOException {
-    Entry file = Reads.readable(cluster.status(name(path)));
-    if (!file.isInObjectStore()) {
-      return new Copied(Reads.readable(cluster.refresh(name(path))), null);
-    }
-    try {
-      FileStatus object = inStore(file);
-      boolean current = Reads.isSameVersion(file, object);
-      return new Copied(current ? file : Reads.readable(cluster.refresh(name(path))), object);
-    } catch (FileNotFoundException e) {
-      cluster.tryRefresh(name(path));
-      throw e;
-    }
+    Entry file = Reads.readable(cluster.sourceFile(name(path)));
+    return file.isInObjectStore()
+        ? Reads.inStore(cluster, file, this::versionOfObject)
+        : new Copied(Reads.readable(cluster.refresh(name(path))), null);
+  }
+
+  private Version versionOfObject(Entry file) throws IOException {
+    FileStatus object = inStore(file);
+    boolean current = Reads.isSameVersion(file, object);
+    return new Copied(current ? file : Reads.readable(cluster.refresh(file.path())), object);
   }
 
   private FileStatus inStore(Entry file) throws IOException {
@@ -120,6 +117,16 @@ public final class ClusterSide implements Side {
   @Override
   public void refresh(Path directory) throws IOException {
     cluster.refreshChildren(name(directory));
+  }
+
+  @Override
+  public boolean findsInStore(Path source) throws IOException {
+    return cluster.findsInStore(name(source));
+  }
+
+  @Override
+  public boolean wasStale(Path path) throws IOException {
+    return cluster.wasStale(name(path));
   }
 
   @Override

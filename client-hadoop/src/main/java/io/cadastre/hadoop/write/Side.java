@@ -37,6 +37,16 @@ public interface Side {
   /** Makes the next listing of a directory show what the store has now. */
   default void refresh(Path directory) throws IOException {}
 
+  /** Looks for a source that seemed missing. If it exists, the next call finds it too. */
+  default boolean findsInStore(Path source) throws IOException {
+    return false;
+  }
+
+  /** Compares an entry with the store, and returns whether it was deleted or replaced there. */
+  default boolean wasStale(Path path) throws IOException {
+    return false;
+  }
+
   boolean has(Path path) throws IOException;
 
   boolean isFile(Path path) throws IOException;

@@ -81,7 +81,7 @@ public final class Transfer {
     List<IOException> failures = new ArrayList<>();
     for (Path source : plan(top, paths)) {
       try {
-        transfer(from.files.getFileStatus(source), top, source, from.side.place(source));
+        transfer(statusOfSource(source), top, source, from.side.place(source));
       } catch (Refusal e) {
         failures.add(e.forHadoop(source.toString()));
       } catch (IOException e) {
@@ -101,6 +101,17 @@ public final class Transfer {
     }
     if (!failures.isEmpty()) {
       throw MultipleIOException.createIOException(failures);
+    }
+  }
+
+  private FileStatus statusOfSource(Path source) throws IOException {
+    try {
+      return from.files.getFileStatus(source);
+    } catch (FileNotFoundException e) {
+      if (!from.side.findsInStore(source)) {
+        throw e;
+      }
+      return from.files.getFileStatus(source);
     }
   }
 
@@ -170,6 +181,9 @@ public final class Transfer {
     Optional<FileStatus> old = existing(target);
     if (old.isPresent() && old.get().isDirectory()) {
       target = Stores.below(destination, name);
+      old = existing(target);
+    }
+    if (old.isPresent() && !overwrite && to.side.wasStale(target)) {
       old = existing(target);
     }
     if (old.isPresent() && !overwrite) {

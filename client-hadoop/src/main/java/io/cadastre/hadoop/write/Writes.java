@@ -30,6 +30,10 @@ public final class Writes {
   }
 
   public Write begin(String path, NewFile.Wish wish) throws IOException {
+    return cluster.verifyingConflict(path, () -> createOrReplace(path, wish));
+  }
+
+  private Write createOrReplace(String path, NewFile.Wish wish) throws IOException {
     try {
       Announced file = Announced.at(cluster, path, wish, wish.overwrite);
       return open(file, wish, wish.overwrite);

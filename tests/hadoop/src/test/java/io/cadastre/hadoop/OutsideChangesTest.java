@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cadastre.hadoop.config.Settings;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -14,13 +15,20 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.FileAlreadyExistsException;
+import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.FileUtil;
 import org.apache.hadoop.fs.LocatedFileStatus;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.RawLocalFileSystem;
 import org.apache.hadoop.fs.RemoteIterator;
+import org.apache.hadoop.util.functional.FutureIO;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -280,5 +288,105 @@ class OutsideChangesTest {
 
     assertThat(list(files(key, value, Settings.SYNC_INTERVAL, "-1"), "source")).hasSize(1);
     assertThat(list(files(key, value), "source")).containsExactly("a", "b");
+  }
+
+  /** The ways to read a file's contents. */
+  private List<ThrowingCallable> readsOf(FileSystem files, String name, java.nio.file.Path disk) {
+    return List.of(
+        () -> read(files, name),
+        () -> FutureIO.awaitFuture(files.openFile(path(name)).build()).close(),
+        () -> files.copyToLocalFile(path(name), new Path(disk.toUri())),
+        () -> FileUtil.copy(files, path(name), files, path("copy"), false, files.getConf()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"-1", "1h"})
+  void aReadDoesNotTrustACachedAbsence(String interval, @TempDir java.nio.file.Path disk)
+      throws Throwable {
+    FileSystem files = files(Settings.SYNC_INTERVAL, interval);
+    FileSystem trusting =
+        files(Settings.SYNC_INTERVAL, interval, "fs.cadastre.absence.check", "false");
+    writeInStore("d/old");
+    for (int i = 0; i < readsOf(files, "d", disk).size(); i++) {
+      for (String name : List.of("d/" + i, "d/new" + i + "/f")) {
+        list(files, "d");
+        ThrowingCallable read = readsOf(files, name, disk).get(i);
+        assertThatThrownBy(read).isInstanceOf(FileNotFoundException.class);
+        writeInStore(name);
+
+        assertThatThrownBy(readsOf(trusting, name, disk).get(i))
+            .isInstanceOf(FileNotFoundException.class);
+        read.call();
+      }
+    }
+  }
+
+  @Test
+  void aReadFindsAFileWhereTheKindOfAnEntryHasChanged() throws IOException {
+    FileSystem files = files();
+    writeInStore("d/file", "d/directory/a");
+    assertThat(filesBelow(files, "d")).hasSize(2);
+    for (String name : List.of("d/file", "d/directory/a", "d/directory")) {
+      Files.delete(inStore(name));
+    }
+    writeInStore("d/file/a", "d/directory");
+
+    assertThat(read(files, "d/file/a")).isEqualTo("bytes");
+    assertThat(read(files, "d/directory")).isEqualTo("bytes");
+  }
+
+  /** The disk of a host that has not mounted the store. */
+  public static final class Unmounted extends RawLocalFileSystem {
+    @Override
+    public FileStatus getFileStatus(Path path) throws IOException {
+      throw new FileNotFoundException("No such file");
+    }
+  }
+
+  @Test
+  void aFileThatOnlyThisHostCannotFindIsNotReportedAsMissing() throws IOException {
+    FileSystem files =
+        files("fs.file.impl", Unmounted.class.getName(), "fs.file.impl.disable.cache", "true");
+    writeInStore("a");
+
+    assertThatThrownBy(() -> read(files, "a"))
+        .isExactlyInstanceOf(IOException.class)
+        .hasNoCause()
+        .hasMessageContaining("file://" + inStore("a"));
+    Files.delete(inStore("a"));
+    assertThatThrownBy(() -> read(files, "a")).isInstanceOf(FileNotFoundException.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"create", "create below", "mkdirs", "mkdirs below", "rename", "put"})
+  void aNameThatAnotherProgramHasDeletedIsFree(String call, @TempDir java.nio.file.Path disk)
+      throws IOException {
+    FileSystem files = files();
+    writeInStore("d/lock", "d/source");
+    Path local = new Path(Files.createFile(disk.resolve("f")).toUri());
+    assertThatThrownBy(() -> files.create(path("d/lock"), false))
+        .isInstanceOf(FileAlreadyExistsException.class);
+    Files.delete(inStore("d/lock"));
+
+    String name = call.endsWith("below") ? "d/lock/a" : "d/lock";
+    switch (call) {
+      case "create", "create below" -> files.create(path(name), false).close();
+      case "rename" -> files.rename(path("d/source"), path(name));
+      case "put" -> files.copyFromLocalFile(false, false, local, path(name));
+      default -> files.mkdirs(path(name));
+    }
+
+    assertThat(inStore(name)).exists();
+  }
+
+  @Test
+  void aRenameFindsASourceThatAnotherProgramHasWritten() throws IOException {
+    FileSystem files = files(Settings.SYNC_INTERVAL, "1h");
+    writeInStore("d/old");
+    assertThat(list(files, "d")).hasSize(1);
+    writeInStore("d/new");
+
+    assertThat(files.rename(path("d/new"), path("d/renamed"))).isTrue();
+    assertThat(files.rename(path("d/new"), path("d/other"))).isFalse();
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cadastre.client.MountChanges;
 import io.cadastre.client.MountOptions;
+import io.cadastre.client.ReadOptions;
 import io.cadastre.hadoop.CadastreFileSystem;
 import io.cadastre.ufs.s3.S3Server;
 import io.cadastre.ufs.testing.HttpFaultProxy;
@@ -14,7 +15,9 @@ import java.io.OutputStream;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FSDataInputStream;
@@ -73,6 +76,36 @@ class S3ReplaceByHadoopTest extends AbstractReplaceByHadoopTest {
     bucket.removeKey("deleted/f");
     assertThatThrownBy(() -> files.open(file)).isInstanceOf(FileNotFoundException.class);
     assertThat(files.exists(file)).isFalse();
+  }
+
+  @Test
+  void theOpenOfAMissingFileCostsOneLookupInATablesLogToo() throws Exception {
+    try (HttpFaultProxy ofMaster = new HttpFaultProxy(bucket.server().address())) {
+      List<String> sent = new CopyOnWriteArrayList<>();
+      ofMaster
+          .on(request -> request.target().contains("missing") && sent.add(request.method()))
+          .delay(Duration.ZERO);
+      Map<String, String> options = new HashMap<>(bucket.options());
+      options.put("s3.endpoint", ofMaster.endpoint().toString());
+      master
+          .client()
+          .mount(
+              "/counted",
+              "s3://" + S3Server.BUCKET + "/counted",
+              MountOptions.DEFAULT.withWritable(true).withProperties(options));
+      for (String directory : List.of("/counted/plain", "/counted/t/_delta_log")) {
+        Path missing = new Path(directory, "missing");
+        files.mkdirs(missing.getParent());
+        sent.clear();
+        master.client().exists(missing.toString(), ReadOptions.DEFAULT.withSyncIntervalMillis(0));
+        List<String> lookup = List.copyOf(sent);
+        sent.clear();
+
+        assertThatThrownBy(() -> files.open(missing)).isInstanceOf(FileNotFoundException.class);
+        assertThat(sent).isNotEmpty().isEqualTo(lookup);
+      }
+      master.client().unmount("/counted");
+    }
   }
 
   /** A client whose requests are recorded, and which has opened its first file in the bucket. */

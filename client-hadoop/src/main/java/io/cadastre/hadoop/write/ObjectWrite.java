@@ -4,9 +4,13 @@ import io.cadastre.hadoop.http.Refusal;
 import io.cadastre.hadoop.namespace.Cluster;
 import io.cadastre.hadoop.namespace.Entry;
 import io.cadastre.hadoop.store.Stores;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Optional;
+import java.util.UUID;
 import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.FSDataOutputStreamBuilder;
 import org.apache.hadoop.fs.FileAlreadyExistsException;
@@ -28,6 +32,9 @@ final class ObjectWrite implements Write {
    */
   private static final String WITHOUT_LOOKUP = "fs.s3a.create.performance";
 
+  /** The key of the user metadata by which an exclusive write recognizes its own object. */
+  private static final String STAMP = "cadastre-write";
+
   /** What a master gives a new file if the request has no mode. */
   private static final String DEFAULT_MODE = "0644";
 
@@ -37,6 +44,7 @@ final class ObjectWrite implements Write {
   private final Path place;
   private final String mode;
   private final boolean conditional;
+  private final String stamp = UUID.randomUUID().toString();
   private final FSDataOutputStream bytes;
 
   /** Whether a request that publishes the object may have been sent. */
@@ -63,6 +71,7 @@ final class ObjectWrite implements Write {
     }
     if (conditional) {
       builder.must(IF_ABSENT, "true");
+      builder.must("fs.s3a.create.header." + STAMP, stamp);
       cluster.savings().add(file.path(), 2);
     } else if (overwrite && store.hasPathCapability(place, WITHOUT_LOOKUP)) {
       builder.opt(WITHOUT_LOOKUP, "true");
@@ -96,17 +105,52 @@ final class ObjectWrite implements Write {
   private void publish() throws IOException {
     closing = true;
     try {
-      bytes.close();
+      closeStream();
     } catch (IOException | RuntimeException e) {
       // The key has another writer's object, or ours if only the response was lost.
       file.yieldToStore(e);
-      if (conditional && Stores.isFailedPrecondition(e)) {
+      throw e;
+    }
+  }
+
+  /**
+   * s3a repeats a request whose response was lost. The write's own object then fails the condition,
+   * or its multipart upload is not found because it has ended.
+   */
+  private void closeStream() throws IOException {
+    try {
+      bytes.close();
+    } catch (FileNotFoundException e) {
+      if (!conditional || !hasOwnStamp()) {
+        throw e;
+      }
+    } catch (IOException e) {
+      if (!conditional || !Stores.isFailedPrecondition(e)) {
+        throw e;
+      } else if (!hasOwnStamp()) {
         throw (IOException)
             new FileAlreadyExistsException(
                     "File exists: " + file.path() + ". Another writer created it concurrently")
                 .initCause(e);
       }
-      throw e;
+    }
+  }
+
+  /** Sends one HEAD. It compares only values, because a store may change the case of a key. */
+  private boolean hasOwnStamp() throws IOException {
+    cluster.savings().add(file.path(), -1);
+    byte[] own = stamp.getBytes(StandardCharsets.UTF_8);
+    try {
+      return store.getXAttrs(place).values().stream().anyMatch(value -> Arrays.equals(value, own));
+    } catch (FileNotFoundException e) {
+      return false;
+    } catch (IOException e) {
+      throw new IOException(
+          "It is not known whether this write or another one created "
+              + file.storeUri()
+              + ": "
+              + e.getMessage(),
+          e);
     }
   }
 

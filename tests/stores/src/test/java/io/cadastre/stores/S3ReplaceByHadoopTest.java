@@ -271,6 +271,33 @@ class S3ReplaceByHadoopTest extends AbstractReplaceByHadoopTest {
   }
 
   @Test
+  void anExclusiveCreateRecognizesItsOwnRepeatedPut() throws Exception {
+    Path file = new Path("/m/repeated/f");
+    try (HttpFaultProxy lossy = new HttpFaultProxy(bucket.server().address());
+        FileSystem client = with("fs.s3a.endpoint", lossy.endpoint().toString())) {
+      lossy.on(request -> request.method().equals("PUT")).times(1).loseAnswer();
+      try (OutputStream out = client.create(file, false)) {
+        out.write(version(24));
+      }
+      assertThat(lossy.requests()).as("two PUTs and a HEAD").isEqualTo(3);
+    }
+    assertHolds(file, 24);
+  }
+
+  @Test
+  void aRefusedPutWhoseWriterCannotBeReadHasAnUnknownOutcome() throws Exception {
+    try (HttpFaultProxy lossy = new HttpFaultProxy(bucket.server().address());
+        FileSystem client = with("fs.s3a.endpoint", lossy.endpoint().toString())) {
+      OutputStream out = client.create(new Path("/m/unknown/f"), false);
+      lossy.on(request -> request.method().equals("PUT")).times(1).loseAnswer();
+      lossy.on(request -> request.method().equals("HEAD")).denied();
+      assertThatThrownBy(out::close)
+          .isExactlyInstanceOf(IOException.class)
+          .hasMessageStartingWith("It is not known whether");
+    }
+  }
+
+  @Test
   void withoutConditionalWritesTheLastWriterWinsWithItsTrueLength() throws Exception {
     Path file = new Path("/m/unconditional/f");
     try (FileSystem older = with("fs.s3a.create.conditional.enabled", "false");

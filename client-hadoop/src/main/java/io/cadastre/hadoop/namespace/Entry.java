@@ -111,12 +111,12 @@ public final class Entry {
     return text("storeUri");
   }
 
-  /** A value that is not text is null. */
+  /** The values are in Base64. */
   public Map<String, String> xattrs() {
     Map<String, String> xattrs = new LinkedHashMap<>();
     for (Object xattr : (List<?>) members.getOrDefault("xattrs", Collections.emptyList())) {
       xattrs.put(
-          (String) ((Map<?, ?>) xattr).get("name"), (String) ((Map<?, ?>) xattr).get("text"));
+          (String) ((Map<?, ?>) xattr).get("name"), (String) ((Map<?, ?>) xattr).get("base64"));
     }
     return xattrs;
   }

@@ -7,6 +7,9 @@ import io.cadastre.hadoop.read.Reads;
 import io.cadastre.hadoop.store.Place;
 import io.cadastre.hadoop.store.Stores;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
@@ -229,18 +232,18 @@ public final class ClusterSide implements Side {
 
   @Override
   public boolean setXattrs(Path path, Map<String, String> xattrs) throws IOException {
+    // Masters before 0.5.0 take only text.
+    Map<String, String> texts = new TreeMap<>();
     for (Map.Entry<String, String> xattr : xattrs.entrySet()) {
-      if (xattr.getValue() == null) {
-        throw new IOException(
-            "The source of "
-                + path
-                + " was not deleted, because its extended attribute "
-                + xattr.getKey()
-                + " is not text, and this client cannot copy it. Set it with `cadastre fs xattr"
-                + " set`, and delete the source");
+      byte[] value = Base64.getDecoder().decode(xattr.getValue());
+      String text = new String(value, StandardCharsets.UTF_8);
+      if (!Arrays.equals(value, text.getBytes(StandardCharsets.UTF_8))) {
+        cluster.change("attributes", "path", name(path), "binaryXattrs", xattrs);
+        return true;
       }
+      texts.put(xattr.getKey(), text);
     }
-    cluster.change("attributes", "path", name(path), "xattrs", xattrs);
+    cluster.change("attributes", "path", name(path), "xattrs", texts);
     return true;
   }
 

@@ -61,7 +61,7 @@ public interface Side {
 
   void setModified(Path path, long millis) throws IOException;
 
-  /** The extended attributes in the namespace. A value that is not text is null. */
+  /** The extended attributes in the namespace, with their values in Base64. */
   default Map<String, String> xattrs(Path path) throws IOException {
     return Collections.emptyMap();
   }

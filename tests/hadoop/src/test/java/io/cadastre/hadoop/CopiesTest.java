@@ -354,14 +354,16 @@ class CopiesTest {
   }
 
   @Test
-  void aMoveThatWouldLoseAnExtendedAttributeKeepsItsSource() throws IOException {
+  void aMoveKeepsAnExtendedAttributeThatIsNotText() throws IOException {
+    ByteString binary = ByteString.copyFrom(new byte[] {-1, 0, -2});
     files.getFileStatus(first);
-    setXattr(first, ByteString.copyFrom(new byte[] {-1}));
+    setXattr(first, binary);
 
-    assertThatThrownBy(
-            () -> FileUtil.copy(files, first, files, first.suffix("2"), true, configuration))
-        .hasMessageContaining("user.retain is not text");
-    assertThat(stored).hasContent("rows");
+    FileUtil.copy(files, first, files, first.suffix("2"), true, configuration);
+
+    assertThat(HadoopMaster.client().getStatus(first + "2").value().getXattrs(0).getValue())
+        .isEqualTo(binary);
+    assertThat(stored).doesNotExist();
   }
 
   @Test

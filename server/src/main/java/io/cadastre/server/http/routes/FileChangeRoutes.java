@@ -23,8 +23,10 @@ import io.cadastre.server.http.request.Arguments;
 import io.cadastre.server.http.request.Field;
 import io.cadastre.server.http.request.Inputs;
 import io.cadastre.server.http.request.Route;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /** The routes that change files and directories. */
 final class FileChangeRoutes {
@@ -32,6 +34,7 @@ final class FileChangeRoutes {
       "The permission bits as a string of octal digits, such as `\"0750\"`.";
   private static final String UNMASKED_MODE =
       "The mode before the caller's umask. Below a default ACL, it applies instead of `mode`.";
+  private static final String BINARY_XATTRS = "binaryXattrs";
   private static final String XATTRS = "Extended attributes by name, such as user.team.";
   private static final String ID = "Succeeds only if the inode at the path has this id.";
 
@@ -261,6 +264,11 @@ final class FileChangeRoutes {
                 "The new size in bytes. Only outside mounts.",
                 SetAttributes.Builder::setSize)
             .map("xattrs", XATTRS, (request, xattrs) -> request.addAllSetXattrs(xattrs(xattrs)))
+            .map(
+                BINARY_XATTRS,
+                "Like `xattrs`, with each value in Base64.",
+                (request, xattrs) ->
+                    request.addAllSetXattrs(xattrs(xattrs, FileChangeRoutes::decoded)))
             .list(
                 "removeXattrs",
                 "The names of extended attributes to remove.",
@@ -289,14 +297,27 @@ final class FileChangeRoutes {
   }
 
   private static List<Xattr> xattrs(Map<String, String> values) {
+    return xattrs(values, ByteString::copyFromUtf8);
+  }
+
+  private static List<Xattr> xattrs(
+      Map<String, String> values, Function<String, ByteString> bytes) {
     return values.entrySet().stream()
         .map(
             xattr ->
                 Xattr.newBuilder()
                     .setName(xattr.getKey())
-                    .setValue(ByteString.copyFromUtf8(xattr.getValue()))
+                    .setValue(bytes.apply(xattr.getValue()))
                     .build())
         .toList();
+  }
+
+  private static ByteString decoded(String base64) {
+    try {
+      return ByteString.copyFrom(Base64.getDecoder().decode(base64));
+    } catch (IllegalArgumentException e) {
+      throw MetadataException.invalid(BINARY_XATTRS, "expected Base64: " + e.getMessage());
+    }
   }
 
   private static CallRequest.Builder attributesRequest(
@@ -312,7 +333,7 @@ final class FileChangeRoutes {
   }
 
   private static CallRequest.Builder tree(Arguments arguments) {
-    for (String name : List.of("modifiedMillis", "size", "xattrs", "removeXattrs")) {
+    for (String name : List.of("modifiedMillis", "size", "xattrs", BINARY_XATTRS, "removeXattrs")) {
       if (arguments.has(name)) {
         throw MetadataException.invalid(
             name, "is not allowed with recursive, which changes only owner, group and mode");

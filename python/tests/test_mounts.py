@@ -36,7 +36,7 @@ def mount(fs: CadastreFileSystem) -> Iterator[Mount]:
 
 @pytest.fixture
 def memory_fs(options: dict[str, Any]) -> CadastreFileSystem:
-    endpoint = {"endpoint_url": os.environ["MEMORY_S3_ENDPOINT"]}
+    endpoint: dict[str, Any] = {"endpoint_url": os.environ["MEMORY_S3_ENDPOINT"]}
     s3 = endpoint if "endpoint_url" in fsspec.config.conf.get("s3", {}) else {"client_kwargs": endpoint, "s3_additional_kwargs": {}}
     return CadastreFileSystem(**options, store_options={"s3": s3})
 

@@ -246,7 +246,8 @@ def test_an_exclusive_create_recognizes_its_own_repeated_request(fs: CadastreFil
 @pytest.mark.s3
 @pytest.mark.parametrize("mode", ["overwrite", "create"])
 def test_the_parts_of_a_huge_file_grow_to_stay_within_their_limit(
-        fs: CadastreFileSystem, bucket: Place, s3_calls: S3Calls, monkeypatch: pytest.MonkeyPatch, tmp_path: Path, mode: str) -> None:
+        fs: CadastreFileSystem, bucket: Place, s3_calls: S3Calls, monkeypatch: pytest.MonkeyPatch, tmp_path: Path,
+        mode: str) -> None:
     monkeypatch.setattr("cadastre_fsspec.drivers.objects._MAX_PARTS", 2)
     (tmp_path / "a").write_bytes(bytes(4 * PART))
     fs.put_file(tmp_path / "a", bucket.path + "/a", chunksize=PART, mode=mode)

@@ -35,6 +35,10 @@ final class Effects {
                 && marks.isOutdated(namespace, read.path(), covered));
     boolean listsAll =
         read.freshness() == Freshness.LOAD_MISSING && covered != SyncModel.Depth.SELF;
+    due |=
+        listsAll
+            && covered == SyncModel.Depth.ALL
+            && marks.isSubtreeUncovered(namespace, read.path());
     if (read.freshness() == Freshness.NOW || (due && listsAll)) {
       SyncModel.compare(namespace, read.path(), depth, SyncModel.Scope.ALL);
     } else if (due) {

@@ -184,6 +184,8 @@ final class EventsRun implements Run {
   private String stopped() {
     String read = "table/p0";
     String unread = "table/p1";
+    // An outdated listing would show the new file immediately, which proves nothing about events.
+    names(read, ReadOptions.DEFAULT);
     Stream.of(read, unread).forEach(directory -> store.write(directory + "/silent", 1));
     await(
         "a directory that is being read is right",

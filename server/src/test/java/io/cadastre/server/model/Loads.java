@@ -64,7 +64,10 @@ final class Loads {
     for (Map.Entry<String, Inode> entry : before.entrySet()) {
       boolean inTrouble =
           step.trouble() == Trouble.GONE || Paths.isUnder(entry.getKey(), step.troubled());
-      if (inTrouble) {
+      // The parent's listing shows that a file has become a directory, even if that is unreadable.
+      Inode expected = world.namespace.find(entry.getKey());
+      boolean replaced = !entry.getValue().directory && expected != null && expected.directory;
+      if (inTrouble && !replaced) {
         FileStatus status = after.get(entry.getKey());
         world.invariants.check(
             Invariant.FAILURES,

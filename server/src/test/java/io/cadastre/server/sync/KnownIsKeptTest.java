@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.cadastre.client.FileOptions;
 import io.cadastre.client.ListOptions;
 import io.cadastre.client.ListStream;
 import io.cadastre.client.MetadataClient;
@@ -143,6 +144,17 @@ class KnownIsKeptTest {
 
       assertThat(sync.names("/m/small", AT_ONCE)).doesNotContain(job);
     }
+  }
+
+  @Test
+  void aVanishedDirectoryThatStaysForAWriterCanBeListed() {
+    sync.client.unmount("/m");
+    sync.client.mount("/m", sync.store.uri(), MountOptions.DEFAULT.withWritable(true));
+    sync.names("/m/small");
+    sync.client.createFile("/m/small/open", FileOptions.DEFAULT);
+    sync.store.remove("small");
+
+    assertThat(list("/m/small")).containsExactly("open");
   }
 
   @Test

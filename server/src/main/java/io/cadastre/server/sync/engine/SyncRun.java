@@ -277,6 +277,9 @@ public final class SyncRun {
       if (outcome.isPresent()) {
         ledger.markSelf();
       }
+      if (topId.filter(this::staysForWriter).isPresent()) {
+        covered = new Coverage(target.path(), nothing.index(), topId.get());
+      }
     }
     checkLengthyChanges();
     if (progress.isWhole()) {
@@ -286,6 +289,15 @@ public final class SyncRun {
       lost |=
           (covered.directoryId() != 0 || !lookup) && context.directoryId(target.path()).isEmpty();
       progress.cover(lost ? Coverage.none(target.path()) : covered);
+    }
+  }
+
+  /** Such a directory has lost its other entries, and no further run would remove it. */
+  private boolean staysForWriter(long id) {
+    try (AppliedView view = context.leadership().view()) {
+      return context.directory(view, target.path()).filter(top -> top.id() == id).isPresent()
+          && view.hasTotals()
+          && view.totals(id).incompleteFiles() > 0;
     }
   }
 

@@ -87,7 +87,7 @@ public final class Ledger implements AutoCloseable {
     this.memory = context.settings().runMemory().openFair();
     this.maxIds = Math.min(MAX_IDS, context.settings().deletesInMemory() / 2);
     this.deletes = new DeleteCollector(context, target);
-    this.unfinished = new UnfinishedListings(context);
+    this.unfinished = new UnfinishedListings(context, target.mount().mountId());
     this.recordsSkipped = SkippedEntries.areRecorded(view);
     this.marksKeys = KeyLeases.areChangesRecorded(view, target.mount());
   }

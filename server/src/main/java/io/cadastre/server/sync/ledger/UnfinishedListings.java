@@ -3,6 +3,7 @@ package io.cadastre.server.sync.ledger;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.apply.EventRows;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.server.effects.EvidenceRule;
 import io.cadastre.server.sync.run.SyncContext;
@@ -31,10 +32,12 @@ final class UnfinishedListings {
   private static final int MAX_DIRECTORIES = 1_000;
 
   private final SyncContext context;
+  private final long mountId;
   private final Set<Long> ids = ConcurrentHashMap.newKeySet();
   private volatile boolean overflowed;
 
-  UnfinishedListings(SyncContext context) {
+  UnfinishedListings(SyncContext context, long mountId) {
+    this.mountId = mountId;
     this.context = context;
   }
 
@@ -47,9 +50,15 @@ final class UnfinishedListings {
       if (!context.marks().isListed(view, directoryId)) {
         return;
       }
-      evidence = EvidenceRule.outdatedListing(view, directoryId, context.run().beginIndex());
+      // Events report such changes anyway, and only a valid mark can prove that one is missing.
+      boolean isRepeated =
+          context.how().outlivesLeader() || view.image(EventRows.TABLE).all().contains(mountId);
+      evidence =
+          isRepeated
+              ? List.of()
+              : EvidenceRule.outdatedListing(view, directoryId, context.run().beginIndex());
     }
-    if (!evidence.isEmpty() && !context.how().outlivesLeader()) {
+    if (!evidence.isEmpty()) {
       // The journal keeps the order, so no change is applied without this.
       var unused = context.leadership().appendBlocking(evidence);
     }

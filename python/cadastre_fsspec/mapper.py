@@ -1,5 +1,6 @@
 """fsspec's mapping of keys to files, for `get_mapper`."""
 
+import errno
 from contextlib import suppress
 from typing import Any
 
@@ -25,8 +26,10 @@ class Mapper(FSMap):
     def __delitem__(self, key: str) -> None:
         try:
             self.fs.rm(self._key_to_str(key))
-        except self.missing_exceptions as error:
-            raise KeyError(key) from error
+        except OSError as error:
+            if isinstance(error, self.missing_exceptions) or error.errno == errno.ENOTEMPTY:  # A directory is not a key.
+                raise KeyError(key) from error
+            raise
 
     def __reduce__(self) -> Any:
         return Mapper, super().__reduce__()[1]

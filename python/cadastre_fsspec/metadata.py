@@ -42,7 +42,12 @@ class MetadataMethods(AbstractFileSystem):
     def info(self, path: PathLike, refresh: bool = False, version_id: Optional[str] = None, **kwargs: Any) -> Entry:
         path = normalize(path)
         with self._refreshing(path, refresh):
-            entry = self._shown(self._lookups.full_status(path, self._savings.of_status(path)))
+            try:
+                entry = self._shown(self._lookups.full_status(path, self._savings.of_status(path)))
+            except FileNotFoundError:
+                if not self._lookups.has_appeared_as_chunk(path):
+                    raise
+                entry = self._shown(self._lookups.full_status(path))
         if version_id:
             stored = self._reader.in_driver(entry, "info", version_id=version_id)
             return {**stored, "name": path, "mtime": stored["LastModified"].timestamp()}
@@ -61,8 +66,10 @@ class MetadataMethods(AbstractFileSystem):
             raise FileNotFoundError(f"{entry['name']} does not exist yet: its writer has not closed it")
         return follow_links(self._namespace, [entry.copy()])[0]
 
-    def _visible(self, path: PathLike) -> Optional[Entry]:
+    def _visible(self, path: PathLike, may_be_chunk: bool = False) -> Optional[Entry]:
         entry = self._lookups.lookup(normalize(path), self._savings.of_status(normalize(path)))
+        if not entry and may_be_chunk and self._lookups.has_appeared_as_chunk(normalize(path)):
+            entry = self._lookups.lookup(normalize(path))
         return self._shown(entry) if entry and not is_absent(entry) else None
 
     def sizes(self, paths: Iterable[PathLike], batch_size: Optional[int] = None) -> list[int]:
@@ -89,11 +96,11 @@ class MetadataMethods(AbstractFileSystem):
 
     def exists(self, path: PathLike, refresh: bool = False, **kwargs: Any) -> bool:
         with self._refreshing(normalize(path), refresh):
-            return bool(self._visible(path))
+            return bool(self._visible(path, may_be_chunk=True))
 
     def isfile(self, path: PathLike) -> bool:
         """Also true for an object that this instance is writing: after a failure, DuckDB deletes only what is a file."""
-        entry = self._visible(path)
+        entry = self._visible(path, may_be_chunk=True)
         return bool(entry and entry["type"] == "file") or bool(self._being_written(normalize(path)))
 
     def _being_written(self, path: str) -> Optional[NewFile]:

@@ -97,6 +97,7 @@ CHANGES = [
     change("get", rpath="R/d", lpath="L/n", recursive=True, maxdepth=1, callback=Callback),
     change("download", rpath="R/d", lpath="L/n", recursive=True), change("upload", lpath="L/t", rpath="R/n", recursive=True),
     change("get_file", rpath=A, lpath="L/n", callback=Callback, chunksize=5, max_concurrency=2),
+    change("get_file", rpath=A, lpath="L/n", chunksize=5, max_concurrency=-1),
     *(change(name, path="R/n/m", create_parents=True) for name in ("mkdir", "makedir")),
     *(change(name, path="R/d", exist_ok=True) for name in ("makedirs", "mkdirs")),
     read("open", writing("text"), path="R/n.bz2", mode="w", compression="infer", **HEADERS),

@@ -425,7 +425,7 @@ main()""")
 
 
 @pytest.mark.parametrize("end, published", [("sys.exit(0)", True), ("sys.exit()", True), ("sys.exit(1)", False),
-                                            ("next(iter([]))", False)])
+                                            ("sys.exit('')", False), ("next(iter([]))", False)])
 def test_a_script_that_exits_with_success_writes_the_files_that_it_has_others_close(
         fs: CadastreFileSystem, place: Place, end: str, published: bool) -> None:
     errors = run(f"""

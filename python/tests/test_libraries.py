@@ -108,6 +108,7 @@ def test_a_reader_gets_what_an_outside_writer_has_added(dataset: Dataset, url: s
     dataset.write(url + "/data", [1, 2])
     fs, top = fsspec.url_to_fs(url)
     assert fs.find(top) and dataset.read(url + "/data", tmp_path / "before") == [1, 2]
+    assert not fs.exists(top + "/data/2") and not fs.exists(top + "/data/c/2")  # The cluster remembers that.
     dataset.write(f"s3://{bucket.store_path}/data", [1, 2, 3, 4])
     assert dataset.read(url + "/data", tmp_path / "after") == [1, 2, 3, 4]
 

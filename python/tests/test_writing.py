@@ -11,6 +11,7 @@ from typing import Any
 
 import fsspec
 import pytest
+from fsspec.callbacks import Callback
 
 from cadastre_fsspec import CadastreFileSystem
 from conftest import Place, S3Calls, files_in, fill, needs_s3fs
@@ -157,6 +158,14 @@ def test_a_multipart_upload_is_published_or_aborted(fs: CadastreFileSystem, buck
         raise Failure
     assert s3_calls[-1][0] == "AbortMultipartUpload"
     assert fs.size(name) == bucket.store.size(bucket.store_path + "/a") == PART + 1
+
+
+@pytest.mark.s3
+def test_the_callback_of_a_large_upload_may_use_the_store(fs: CadastreFileSystem, bucket: Place, tmp_path: Path) -> None:
+    (tmp_path / "a").write_bytes(bytes(2 * PART))
+    report = Callback(hooks={"report": lambda size, value: fs.pipe_file(bucket.path + "/progress", str(value))})
+    fs.put_file(tmp_path / "a", bucket.path + "/a", report, chunksize=PART)
+    assert int(fs.cat_file(bucket.path + "/progress")) == 2 * PART
 
 
 @pytest.mark.s3

@@ -1,6 +1,7 @@
 """Statuses and listings for fsspec's calls: from the running call, from the optional listings cache, or else from the cluster."""
 
 import posixpath
+import re
 from contextlib import suppress
 from typing import Iterable, Optional, Sequence
 
@@ -12,6 +13,7 @@ from .namespace import ABSENT, NAME_FIELDS, Entry, Namespace
 from .savings import NEUTRAL, Headers
 
 _READ_FIELDS = NAME_FIELDS + ",id,size,fingerprint,changeIndex"
+_ZARR_KEY = re.compile(r"/((c\.)?\d+(\.\d+)*|zarr\.json|\.z(array|attrs|group|metadata))$")
 _MIN_BATCH_PATHS = 3
 _S3FS_MISS_REQUESTS = 2  # A HEAD and a LIST.
 _MIN_PARTITIONS = 4  # With fewer subdirectories, their own listings take no more calls than a count and a recursive listing.
@@ -72,6 +74,10 @@ class Lookups:
     def has_appeared(self, path: str) -> bool:
         """Whether the store has a path that the cluster has reported as missing."""
         return self._checks_absence and bool(self._namespace.lookup(path, fresh=True))
+
+    def has_appeared_as_chunk(self, path: str) -> bool:
+        """fsspec's caching file systems look a path up before they read it, and Zarr would take that answer for zeros."""
+        return bool(_ZARR_KEY.search(path)) and self.has_appeared(path)
 
     def full_status(self, path: str, effect: Headers = NEUTRAL) -> Entry:
         if self._cache and path != "/" and (listing := self._cache.get(posixpath.dirname(path))) is not None:

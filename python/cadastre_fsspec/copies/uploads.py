@@ -4,7 +4,7 @@ import mimetypes
 import os
 from typing import IO, Any, Callable
 
-from fsspec.callbacks import Callback
+from fsspec.callbacks import Callback, NoOpCallback
 
 from ..cluster.namespace import Namespace
 from ..drivers.objects import part_bytes, with_mount_options
@@ -60,7 +60,9 @@ class Uploads:
         size = os.fstat(source.fileno()).st_size
         callback.set_size(size)
         options = self._content_type(source.name, path, options) | options
-        if not self._is_for_driver(path, size, options):
+        # The driver runs a callback on its event loop, where that cannot use the store.
+        may_relay = isinstance(callback, NoOpCallback) or "max_concurrency" in options
+        if not (may_relay and self._is_for_driver(path, size, options)):
             self._by_open(path, size, options, lambda file: copy_bytes(source, file, callback))
             return
         relay = _Relay(callback)
@@ -83,7 +85,9 @@ class Uploads:
 
     def _is_for_driver(self, path: str, size: int, options: Options) -> bool:
         """Beside other files, the parts go one by one unless the caller asks for more, because each needs its memory."""
-        if size <= _part_bytes(size, options) or options["mode"] != "wb" or not options["autocommit"]:
+        if size < 2 * _part_bytes(size, options) or options["mode"] != "wb" or not options["autocommit"]:
+            return False
+        if (options.get("max_concurrency") or 1) < 1:  # s3fs would send no part.
             return False
         names = options.keys() - {"mode", "autocommit", *_OF_PARTS}
         if any(name[0].islower() or name.startswith(_OF_LATER_REQUESTS) for name in names):

@@ -123,7 +123,7 @@ class VersionFile(AbstractBufferedFile):
     def blocks(self, workers: int) -> Iterator[bytes]:
         """The rest of the file, of which `workers` blocks are requested concurrently."""
         yield self.read(self.blocksize)
-        starts = range(self.loc, self.size, self.blocksize)
+        starts, workers = range(self.loc, self.size, self.blocksize), max(1, workers)
         for index in range(0, len(starts), workers):
             yield from concurrently(lambda start: self._fetch_range(start, min(self.size, start + self.blocksize)),
                                     starts[index:index + workers], workers)

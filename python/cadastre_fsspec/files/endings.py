@@ -105,7 +105,9 @@ class Ending:
         closer = self._closer(frames)
         if isinstance(exception, (StopIteration, StopAsyncIteration)) and closer in (Closer.PROGRAM, Closer.UNKNOWN_FOR_PROGRAM):
             return None
-        return Failure(exception, Closer.PROGRAM if is_success(exception) and closer is not Closer.FAILED_WRITER else closer)
+        after_error = isinstance(exception.__context__, Exception) and not isinstance(exception.__context__, StopIteration)
+        succeeded = is_success(exception) and not after_error
+        return Failure(exception, Closer.PROGRAM if succeeded and closer is not Closer.FAILED_WRITER else closer)
 
     def _closer(self, frames: list[FrameType]) -> Closer:
         """The last frame handles the exception."""

@@ -14,7 +14,7 @@ class Outcome(Enum):
 
 
 def is_success(exception: Optional[BaseException]) -> bool:
-    return isinstance(exception, SystemExit) and not exception.code
+    return isinstance(exception, SystemExit) and exception.code in (None, 0)
 
 
 class ExitCode:
@@ -27,7 +27,7 @@ class ExitCode:
         @wraps(original)
         def recording(*code: Any) -> Any:
             if threading.current_thread() is threading.main_thread():
-                self._outcome = Outcome.FAILURE if any(code) else Outcome.SUCCESS
+                self._outcome = Outcome.SUCCESS if is_success(SystemExit(*code)) else Outcome.FAILURE
             original(*code)
 
         setattr(sys, "exit", recording)

@@ -110,15 +110,17 @@ def test_the_footer_of_a_large_parquet_file_is_its_check(fs: CadastreFileSystem,
         assert file.read(5) == b"start"
 
 
-@pytest.mark.parametrize("seconds, heads", [(3600, 1), (0, 3)])
-def test_a_version_that_was_just_verified_needs_no_further_head(fs: CadastreFileSystem, bucket: Place, s3_calls: S3Calls,
-                                                                monkeypatch: pytest.MonkeyPatch, seconds: int, heads: int) -> None:
+@each_check
+@pytest.mark.parametrize("seconds, requests", [(3600, 1), (0, 3)])
+def test_a_version_that_was_just_verified_needs_no_further_check(
+        fs: CadastreFileSystem, bucket: Place, s3_calls: S3Calls, monkeypatch: pytest.MonkeyPatch, seconds: int, requests: int,
+        name: str, how: dict[str, Any]) -> None:
     monkeypatch.setattr("cadastre_fsspec.drivers.opening._TRUSTED_SECONDS", seconds)
-    fill(fs, bucket, "large")
+    fill(fs, bucket, name)
     s3_calls.clear()
     for _ in range(3):
-        fs.open(bucket.path + "/large", block_size=2).close()
-    assert operations(s3_calls) == {"HeadObject": heads}
+        fs.open(f"{bucket.path}/{name}", **how).close()
+    assert len(s3_calls) == requests
 
 
 @each_check

@@ -56,13 +56,14 @@ class Reader:
             self._recent.add(entry["storeUri"], version)
             return version
 
-        span = first_span(driver, path, listed.size, options, whole)
+        recent = self._recent.find(entry["storeUri"], listed) if self._checks_length and not whole else None
+        span = None if recent else first_span(driver, path, listed.size, options, whole)
         if span and (part := get_listed(partial(protocol.get, driver, path), span, listed)):
+            self._recent.add(entry["storeUri"], part[1])
             return protocol.PinnedFile(driver, path, listed, look_up, options, first=Fetched(span[0], *part))
         if not span and listed.size and self._checks_length:
             with suppress(Resized):  # Some caches read when the file opens.
-                checked = self._recent.find(entry["storeUri"], listed) or look_up()
-                return protocol.PinnedFile(driver, path, checked, look_up, options)
+                return protocol.PinnedFile(driver, path, recent or look_up(), look_up, options)
         found = look_up()
         return protocol.PinnedFile(driver, path, found, look_up, options, first=Fetched(0, b"", found))
 

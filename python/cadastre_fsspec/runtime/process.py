@@ -25,11 +25,18 @@ class Process:
         with self._loop_lock:
             if not self._loop:
                 loop, running = asyncio.new_event_loop(), threading.Event()
+                loop.set_exception_handler(_report)
                 loop.call_soon(running.set)
                 threading.Thread(target=loop.run_forever, name="cadastre-drivers", daemon=True).start()
                 running.wait()  # The loop's repr, which shows that, is in the key of fsspec's instance cache.
                 self._loop = loop
             return self._loop
+
+
+def _report(loop: asyncio.AbstractEventLoop, context: dict[str, Any]) -> None:
+    """s3fs closes a discarded file system on whichever loop runs the garbage collector, and then fails to await the closing."""
+    if "attached to a different loop" not in str(context.get("exception")):
+        loop.default_exception_handler(context)
 
 
 _by_pid: dict[int, Process] = {}

@@ -92,7 +92,7 @@ CHANGES = [
     change("copy", path1="R/none", path2="R/n"), change("cp_file", path1=A, path2="R/n", preserve_etag=True),
     change("cp_file", path1=A, path2="R/n", MetadataDirective="REPLACE", **HEADERS),
     *(change(name, path1=A, path2="R/n") for name in ("cp", "move", "rename")),
-    change("mv", path1="R/d/e", path2="R/n", recursive=True, maxdepth=1),
+    change("mv", path1="R/d/", path2="R/n/", recursive=True, maxdepth=2),
     *(change(name, path="R/d/e", recursive=True, maxdepth=1) for name in ("rm", "delete")), change("rm_file", path=A),
     change("get", rpath="R/d", lpath="L/n", recursive=True, maxdepth=1, callback=Callback),
     change("download", rpath="R/d", lpath="L/n", recursive=True), change("upload", lpath="L/t", rpath="R/n", recursive=True),

@@ -1,6 +1,7 @@
 """Each public method and parameter of fsspec and s3fs is compared with s3fs, or the manual lists it as a difference."""
 
 import inspect
+import os
 import re
 from pathlib import Path
 from typing import Any, Callable
@@ -11,7 +12,7 @@ from fsspec.callbacks import Callback
 from s3fs import S3FileSystem
 
 from cadastre_fsspec import CadastreFileSystem
-from conftest import Place, needs_s3fs
+from conftest import Place, needs_s3fs, new_place
 from s3fs_calls import CHANGES, FORMS, LARGE, LOCAL, READS, REMOTE, SESSIONS, Call
 
 pytestmark = [pytest.mark.s3, needs_s3fs("2026.9")]
@@ -99,14 +100,18 @@ class Side:
         for head in heads.values() if renamed else ():  # The masters may copy in parts, and stamp their requests.
             del head["ETag"]
             head["Metadata"].pop("cadastre-request", None)
+        assert any(head["ContentType"] == "text/x-old" for head in heads.values())
         assert self.fs.find(self.top) == [self.top + name for name in heads]
         return ({name: [head.get(header) for header in STORED_HEADERS] for name, head in heads.items()},
                 {file.relative_to(self._local): hash(file.read_bytes()) for file in self._local.rglob("*") if file.is_file()})
 
 
 @pytest.fixture
-def sides(options: dict[str, Any], bucket: Place, tmp_path: Path) -> tuple[Side, Side]:
-    ours = CadastreFileSystem(**options, skip_instance_cache=True)
+def sides(options: dict[str, Any], tmp_path: Path) -> tuple[Side, Side]:
+    """On the bucket in memory, because s3proxy does not store all headers."""
+    driver = {"endpoint_url": os.environ["MEMORY_S3_ENDPOINT"]}
+    ours = CadastreFileSystem(**options, store_options={"s3": driver}, skip_instance_cache=True)
+    bucket = new_place(ours, "/memory")
     return Side(ours, bucket, tmp_path / "ours"), Side(bucket.store, bucket, tmp_path / "bare")
 
 

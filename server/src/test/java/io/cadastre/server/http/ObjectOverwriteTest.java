@@ -113,7 +113,7 @@ class ObjectOverwriteTest {
 
     assertThat(status("/b/team/f"))
         .extracting(FileStatus::getOwner, FileStatus::getGroup, FileStatus::getMode)
-        .containsExactly("admin", "sales", 0660);
+        .containsExactly("admin", "sales", 0640);
   }
 
   @Test

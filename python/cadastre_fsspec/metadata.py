@@ -101,7 +101,10 @@ class MetadataMethods(AbstractFileSystem):
     def isfile(self, path: PathLike) -> bool:
         """Also true for an object that this instance is writing: after a failure, DuckDB deletes only what is a file."""
         entry = self._visible(path, may_be_chunk=True)
-        return bool(entry and entry["type"] == "file") or bool(self._being_written(normalize(path)))
+        if entry and entry["type"] == "file":
+            self._reader.defer_check(entry)
+            return True
+        return bool(self._being_written(normalize(path)))
 
     def _being_written(self, path: str) -> Optional[NewFile]:
         file = self._new_files.get(path)

@@ -100,6 +100,16 @@ def test_a_seek_never_finds_the_end_of_an_older_version(options: dict[str, Any],
     assert fs.open(f"{bucket.path}/{name}", **how).seek(0, 2) == 100
 
 
+def test_after_isfile_a_parquet_file_is_checked_by_its_first_read(fs: CadastreFileSystem, bucket: Place,
+                                                                  monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("cadastre_fsspec.drivers.opening._TRUSTED_SECONDS", 3600)
+    fill(fs, bucket, "a.parquet", "b")
+    bucket.store.rm_file(bucket.store_path + "/a.parquet")
+    assert fs.isfile(bucket.path + "/a.parquet")
+    with fs.open(bucket.path + "/a.parquet") as file, pytest.raises(FileNotFoundError):
+        file.read()
+
+
 def test_the_footer_of_a_large_parquet_file_is_its_check(fs: CadastreFileSystem, bucket: Place, s3_calls: S3Calls) -> None:
     fs.pipe_file(bucket.path + "/a.parquet", b"start" + bytes(5 << 20) + b"end")
     s3_calls.clear()

@@ -7,7 +7,8 @@ from .versions import Span, Version
 
 _MAX_WHOLE_BYTES = 4 << 20  # Bounds the memory and the transfer of a file that is opened and never read.
 _FOOTER_BYTES = 256 << 10
-_READ_FROM_THE_END = (".parquet", ".parq", ".orc", ".zip")
+COLUMNAR = (".parquet", ".parq", ".orc")
+_READ_FROM_THE_END = (*COLUMNAR, ".zip")
 _EXACT_CACHES = ("none", "parts")  # Their callers choose which bytes are transferred.
 _TRUSTED_SECONDS = 1
 _MAX_REMEMBERED = 1000

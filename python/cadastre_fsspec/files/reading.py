@@ -9,7 +9,7 @@ from typing import Any, Callable, Optional, TypeVar
 
 from ..cluster.namespace import Entry, Namespace
 from ..drivers.kinds import is_azure, is_s3
-from ..drivers.opening import RecentChecks, first_span
+from ..drivers.opening import COLUMNAR, RecentChecks, first_span
 from ..drivers.stores import Drivers, is_s3fs, outside_mounts
 from ..drivers.versions import Fetched, Resized, Version, get_listed
 from ..errors import Unreachable
@@ -66,6 +66,14 @@ class Reader:
                 return protocol.PinnedFile(driver, path, recent or look_up(), look_up, options)
         found = look_up()
         return protocol.PinnedFile(driver, path, found, look_up, options, first=Fetched(0, b"", found))
+
+    def defer_check(self, file: Entry) -> None:
+        """Leaves the check of a columnar file to the read of its footer, if the file is opened next.
+
+        PyArrow tests and opens its files one at a time, and only reads them concurrently.
+        """
+        if file["name"].endswith(COLUMNAR) and file.get("storeUri") and (etag := self.etag(file)):
+            self._recent.add(file["storeUri"], Version(file["size"], f'"{etag}"'))
 
     def _locate_listed(self, entry: Entry, options: dict[str, Any]) -> Optional[tuple[Any, Any, str, Version]]:
         """The module that sends the GETs, the driver, its path and the entry's version, if a GET can verify that."""

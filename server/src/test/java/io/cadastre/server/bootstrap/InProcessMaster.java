@@ -22,6 +22,8 @@ import io.cadastre.journal.record.proto.ArchivedEntry;
 import io.cadastre.journal.record.proto.JournalEntry;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PlannedOperation;
+import io.cadastre.server.cache.DirectoryCache;
+import io.cadastre.server.cache.SubdirectoryIndex;
 import io.cadastre.server.http.Health;
 import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.ufs.spi.UnderFileSystems;
@@ -30,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.apache.ratis.server.raftlog.segmented.LogAlarm;
@@ -42,9 +45,11 @@ public final class InProcessMaster {
   }
 
   private final MasterLifecycle lifecycle;
+  private final AtomicReference<DirectoryCache> cache;
   private boolean killed;
 
-  private InProcessMaster(MasterLifecycle lifecycle) {
+  private InProcessMaster(MasterLifecycle lifecycle, AtomicReference<DirectoryCache> cache) {
+    this.cache = cache;
     this.lifecycle = lifecycle;
   }
 
@@ -97,6 +102,13 @@ public final class InProcessMaster {
   private static InProcessMaster start(
       Map<String, String> settings, FatalHandler fatal, MasterParts parts, LongSupplier diskSpace) {
     Configuration configuration = ConfigurationLoader.load(ConfigScope.MASTER, settings);
+    AtomicReference<DirectoryCache> cache = new AtomicReference<>();
+    MasterParts observed =
+        parts.withDirectoryCache(
+            (most, blocks) -> {
+              cache.set(parts.directoryCache().apply(most, blocks));
+              return cache.get();
+            });
     MasterLifecycle lifecycle =
         new MasterLifecycle(
             () ->
@@ -106,7 +118,7 @@ public final class InProcessMaster {
                     new UnderFileSystems(),
                     Failpoints.parse(configuration.get(ConfigKeys.TEST_FAILPOINTS)),
                     diskSpace,
-                    MasterInside.checkingBlocks(parts, fatal)),
+                    MasterInside.checkingBlocks(observed, fatal)),
             fatal);
     try {
       lifecycle.start();
@@ -114,7 +126,7 @@ public final class InProcessMaster {
       lifecycle.closeAtOnce();
       throw e;
     }
-    return new InProcessMaster(lifecycle);
+    return new InProcessMaster(lifecycle, cache);
   }
 
   /** The term in which it leads, or 0. */
@@ -252,6 +264,11 @@ public final class InProcessMaster {
   /** Sync marks that it has not journaled yet. */
   public int marksWaiting() {
     return MasterInside.marksWaiting(lifecycle.current());
+  }
+
+  /** The subdirectories in or below which it has seen a directory arrive. */
+  public SubdirectoryIndex arrivals() {
+    return cache.get().facts().arrivedBelow();
   }
 
   /** The number of lookups and scans of its inode store so far. */

@@ -64,10 +64,7 @@ final class Loads {
     for (Map.Entry<String, Inode> entry : before.entrySet()) {
       boolean inTrouble =
           step.trouble() == Trouble.GONE || Paths.isUnder(entry.getKey(), step.troubled());
-      // The parent's listing shows that a file has become a directory, even if that is unreadable.
-      Inode expected = world.namespace.find(entry.getKey());
-      boolean replaced = !entry.getValue().directory && expected != null && expected.directory;
-      if (inTrouble && !replaced) {
+      if (inTrouble && mustStay(entry.getValue(), world.namespace.find(entry.getKey()))) {
         FileStatus status = after.get(entry.getKey());
         world.invariants.check(
             Invariant.FAILURES,
@@ -75,6 +72,16 @@ final class Loads {
             entry.getKey() + " is gone after " + step);
       }
     }
+  }
+
+  /**
+   * Whether an entry must outlast a failure of its store. The parent's listing shows that a file
+   * has become a directory, even if that is unreadable.
+   *
+   * @param expected the model's entry after the load; null if it has none
+   */
+  static boolean mustStay(Inode before, Inode expected) {
+    return before.directory || expected == null || !expected.directory;
   }
 
   private static void trouble(Step.Load step, StoreModel store, MemoryStore memory) {

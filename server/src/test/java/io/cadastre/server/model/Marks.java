@@ -8,8 +8,10 @@ import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.journal.store.SyncRow;
+import io.cadastre.server.cache.SubdirectoryIndex;
 import io.cadastre.server.model.SyncModel.Depth;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -27,7 +29,7 @@ import java.util.function.Predicate;
  */
 final class Marks {
   /** Nothing was given up, so that nothing is due by itself. */
-  static final Marks NONE = new Marks(0, 0, false);
+  static final Marks NONE = new Marks(0, 0, false, null);
 
   /** Time of a mark that says that something was loaded, not that it was compared. */
   private static final long LOADED_MILLIS = 1;
@@ -143,6 +145,7 @@ final class Marks {
   private final Map<Long, Long> invalidated = new HashMap<>();
 
   private final Map<Long, String> paths = new HashMap<>();
+  private final Map<String, Long> ids = new HashMap<>();
 
   /** State index of the last invalidation; 0: there was none. */
   private final long newestInvalidation;
@@ -151,8 +154,11 @@ final class Marks {
   private final long evidenceFrom;
 
   private final boolean needed;
+  private final SubdirectoryIndex arrivals;
 
-  private Marks(long newestInvalidation, long evidenceFrom, boolean needed) {
+  private Marks(
+      long newestInvalidation, long evidenceFrom, boolean needed, SubdirectoryIndex arrivals) {
+    this.arrivals = arrivals;
     this.evidenceFrom = evidenceFrom;
     this.needed = needed;
     this.newestInvalidation = newestInvalidation;
@@ -162,9 +168,12 @@ final class Marks {
    * Reads what a replica has about the entries of mounts.
    *
    * @param needed whether to read it even if nothing was ever invalidated
+   * @param arrivals of the leader; see {@link #isPassedOver}
    */
-  static Marks read(AppliedView view, Namespace namespace, boolean needed) {
-    Marks marks = new Marks(sync(view, InodeRow.ROOT_ID).belowIndex(), view.evidenceFrom(), needed);
+  static Marks read(
+      AppliedView view, Namespace namespace, boolean needed, SubdirectoryIndex arrivals) {
+    Marks marks =
+        new Marks(sync(view, InodeRow.ROOT_ID).belowIndex(), view.evidenceFrom(), needed, arrivals);
     if (marks.matter()) {
       for (String mountPoint : namespace.stores.keySet()) {
         byte[] key = KeyLayout.child(InodeRow.ROOT_ID, Paths.name(mountPoint));
@@ -187,6 +196,7 @@ final class Marks {
       return 0;
     }
     long id = InodeRow.id(row);
+    ids.put(path, id);
     SyncRow sync = sync(view, id);
     long reparented =
         DirectoryRow.decode(view.get(Family.DIRECTORIES, KeyLayout.id(id))).reparentIndex();
@@ -334,7 +344,7 @@ final class Marks {
         Covering below = covering(namespace, directory, Depth.ALL);
         return depth == Depth.ALL
             && below != null
-            && below.isKnown()
+            && (below.isKnown() || (!directory.equals(path) && isPassedOver(namespace, directory)))
             && !below.isDue()
             && !below.isOutdated();
       }
@@ -344,6 +354,27 @@ final class Marks {
         return isListed(namespace, directory) ? openIn(namespace, directory) : null;
       }
     };
+  }
+
+  /**
+   * Whether a sync of its parent skips a directory that mkdir has created, and that nobody has
+   * listed. The mark of the parent's subtree covers it, so only a leader that must scan for the
+   * changed subdirectories lists it.
+   */
+  private boolean isPassedOver(Namespace namespace, String directory) {
+    String parent = Paths.parent(directory);
+    Covering all = covering(namespace, parent, Depth.ALL);
+    Mark newest = all.marks.stream().max(Comparator.comparingLong(Mark::index)).orElse(Mark.NEVER);
+    return lacksListing(namespace.find(directory))
+        && isListed(namespace, parent)
+        && !all.isAllDue()
+        && !all.allOutdated
+        && newest.exists()
+        && arrivals.since(ids.get(parent), newest.isComparison(0) ? newest.index() : 0).isPresent()
+        && !arrivals
+            .since(ids.get(parent), newest.complete())
+            .orElseThrow()
+            .contains(Paths.name(directory));
   }
 
   private List<String> openIn(Namespace namespace, String directory) {

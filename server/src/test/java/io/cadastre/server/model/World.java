@@ -270,7 +270,7 @@ final class World implements AutoCloseable {
               try (RowCursor intents = view.scan(Family.INTENTS, new byte[0], null)) {
                 return intents.valid() || view.stateIndex() < invariants.newestIndex()
                     ? Optional.<Marks>empty()
-                    : Optional.of(Marks.read(view, namespace, needsAllMarks));
+                    : Optional.of(Marks.read(view, namespace, needsAllMarks, master.arrivals()));
               }
             })
         .flatMap(read -> read)

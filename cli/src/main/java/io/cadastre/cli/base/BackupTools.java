@@ -100,8 +100,11 @@ public interface BackupTools {
   Report backup(Path storageDir, Place repository, Consumer<String> progress)
       throws InterruptedException;
 
-  /** All backups, the oldest first. */
+  /** All backups by cluster, the oldest state first. */
   List<Listed> list(Place repository);
+
+  /** A warning if the backup with this id has a date in the future. */
+  Optional<String> futureDate(String backup);
 
   /** Old backups that were looked for and not deleted yet. */
   interface Prune {

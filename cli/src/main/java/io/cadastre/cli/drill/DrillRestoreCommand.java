@@ -183,6 +183,7 @@ final class DrillRestoreCommand extends CliCommand {
                       + cluster.clusterId()
                       + ". Name the right repository or masters, or pass --offline.");
             });
+    tools.backups().futureDate(plan.backup()).ifPresent(output()::warn);
     plan.restore().run();
     long restoreMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
     JournalTools.Verification verified = tools.verify(storage, this::progress);

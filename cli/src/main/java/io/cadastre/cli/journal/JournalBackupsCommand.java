@@ -38,6 +38,7 @@ final class JournalBackupsCommand extends CliCommand {
     BackupTools tools = context().journalTools().backups();
     BackupTools.Place from = place.existing(context(), repository);
     List<BackupTools.Listed> backups = tools.list(from);
+    backups.forEach(backup -> tools.futureDate(backup.cells().get(0)).ifPresent(output()::warn));
     if (json()) {
       backups.forEach(backup -> output().json(backup.json()));
     } else {

@@ -14,6 +14,7 @@ import io.cadastre.core.repository.RepositoryFiles;
 import io.cadastre.core.shell.ShellWords;
 import io.cadastre.core.version.Build;
 import io.cadastre.journal.backup.Backup;
+import io.cadastre.journal.backup.BackupOrder;
 import io.cadastre.journal.backup.BackupWriter;
 import io.cadastre.journal.backup.DirectoryFiles;
 import io.cadastre.journal.backup.LogFile;
@@ -143,7 +144,9 @@ final class RepositoryTools implements BackupTools {
     try (RepositoryFiles files = open(repository)) {
       new Repository(files).forEachWithNewBytes((backup, fresh) -> all.add(listed(backup, fresh)));
     }
-    all.sort(Comparator.comparing(backup -> backup.cells().get(0)));
+    all.sort(
+        Comparator.comparing((Listed backup) -> backup.cells().get(COLUMNS.indexOf("CLUSTER")))
+            .thenComparing(backup -> backup.cells().get(0), BackupOrder.IDS));
     return all;
   }
 
@@ -180,6 +183,16 @@ final class RepositoryTools implements BackupTools {
             .put("newBytes", fresh)
             .put("state", state)
             .putIfPresent("problem", backup.problem()));
+  }
+
+  @Override
+  public Optional<String> futureDate(String backup) {
+    return BackupOrder.isDatedAhead(backup, System.currentTimeMillis())
+        ? Optional.of(
+            "Backup "
+                + backup
+                + " has a date in the future. Check the clocks of this host and of the masters.")
+        : Optional.empty();
   }
 
   @Override
@@ -418,8 +431,9 @@ final class RepositoryTools implements BackupTools {
     return Stream.concat(first.stream(), second.stream()).toList();
   }
 
-  private static List<String> summary(RestorePlan restorePlan) {
+  private List<String> summary(RestorePlan restorePlan) {
     List<String> lines = new ArrayList<>(summary(restorePlan.backup().manifest()));
+    futureDate(restorePlan.backup().id()).ifPresent(text -> lines.add("Warning: " + text));
     if (restorePlan.entries() > 0) {
       lines.add(
           "Then "
@@ -442,7 +456,7 @@ final class RepositoryTools implements BackupTools {
         .time("restoredTime", restorePlan.millis());
   }
 
-  private static List<String> lines(JournalRestore.Preview preview) {
+  private List<String> lines(JournalRestore.Preview preview) {
     List<String> lines = summary(preview.restorePlan());
     Path storage = preview.target().storage();
     preview

@@ -28,7 +28,8 @@ final class BackupFolder {
 
   private final RepositoryFiles files;
   private final String folder;
-  private final NavigableMap<String, RepositoryFiles.Entry> manifests = new TreeMap<>();
+  private final NavigableMap<String, RepositoryFiles.Entry> manifests =
+      new TreeMap<>(BackupOrder.IDS);
   private final FileSet chunks = new FileSet();
 
   /**
@@ -52,6 +53,7 @@ final class BackupFolder {
     return files.list(folder + Repository.BACKUPS).stream()
         .filter(RepositoryFiles.Entry::isDirectory)
         .map(RepositoryFiles.Entry::name)
+        .sorted(BackupOrder.IDS)
         .toList();
   }
 

@@ -92,7 +92,7 @@ public final class BackupWriter {
    *
    * @param store the rows at one state index
    * @param expectedRows an estimate; 0 if it is unknown
-   * @param nowMillis the wall clock time
+   * @param nowMillis the date of the backup
    * @param threads the number of threads that read and compress rows
    * @throws MetadataException UNAVAILABLE if the repository cannot be written; the backup is then
    *     not listed

@@ -23,7 +23,8 @@ import java.util.regex.Pattern;
  * What a backup holds, and of what: one file of JSON, written when all else is there. Pure.
  *
  * @param id its name among the backups of its cluster
- * @param createdMillis by the clock of the machine that made it
+ * @param createdMillis its date: cluster time, or the clock of the machine that made it; see {@link
+ *     BackupOrder}
  * @param source whose state it is, and of when
  * @param hash of all rows but those of `state`
  * @param confirmedBy members that had the same hash; empty if nobody was asked
@@ -130,7 +131,7 @@ public record Manifest(
     return formatLevel >= FormatVersion.BACKUP_FORMAT_2 ? 2 : 1;
   }
 
-  /** A name that sorts by time and shows the index. */
+  /** A name that shows the date and the state index. */
   static String id(long createdMillis, long stateIndex) {
     return SECOND.format(Instant.ofEpochMilli(createdMillis).atOffset(ZoneOffset.UTC))
         + "-"

@@ -54,7 +54,7 @@ public record Pruning(
     List<String> log = new ArrayList<>();
     try {
       for (String folder : repository.folders()) {
-        Needs needs = new Needs(repository.files(), folder, nowMillis - keep.toMillis());
+        Needs needs = new Needs(repository.files(), folder, keep, nowMillis);
         old.addAll(needs.old);
         needs.findUnneededChunks(chunks);
         log.addAll(needs.unneededLog());
@@ -99,19 +99,22 @@ public record Pruning(
     /** Raft index of the oldest backup that stays. */
     private long logStart = Long.MAX_VALUE;
 
-    Needs(RepositoryFiles files, String folder, long beforeMillis) throws IOException {
+    Needs(RepositoryFiles files, String folder, Duration keep, long nowMillis) throws IOException {
       this.files = files;
       this.folder = folder;
       BackupFolder listed = new BackupFolder(files, folder);
       knowsNeeds = !listed.ids().isEmpty();
       int newerWhole = 0;
+      long millis = nowMillis;
       for (String id : listed.ids().descendingSet()) {
         Backup backup = listed.unchecked(id).orElse(null);
         if (backup == null) {
           continue;
         }
         backup.requireReadable();
-        if (goes(backup, beforeMillis, newerWhole)) {
+        // A backup with a date in the future expires with its successor.
+        millis = BackupOrder.isDatedAhead(id, nowMillis) ? millis : date(backup);
+        if (millis < nowMillis - keep.toMillis() && mayGo(backup, newerWhole)) {
           old.addFirst(backup.summary());
           continue;
         }
@@ -124,16 +127,21 @@ public record Pruning(
       }
     }
 
-    private static boolean goes(Backup backup, long beforeMillis, int newerWhole) {
+    /** A backup is no older than its state, whatever the clock of its writer showed. */
+    private static long date(Backup backup) {
+      Manifest manifest = backup.manifest();
+      return manifest == null
+          ? Manifest.createdMillis(backup.id())
+          : Math.max(manifest.createdMillis(), manifest.source().clusterMillis());
+    }
+
+    private static boolean mayGo(Backup backup, int newerWhole) {
       if (newerWhole < LEAST_KEPT) {
         // Also a broken one: the next backup may write its missing chunks again.
         return false;
       }
-      if (backup.manifest() != null) {
-        return backup.manifest().createdMillis() < beforeMillis;
-      }
-      long created = Manifest.createdMillis(backup.id());
-      return backup.state() == Backup.State.BROKEN && created > 0 && created < beforeMillis;
+      return backup.manifest() != null
+          || (backup.state() == Backup.State.BROKEN && date(backup) > 0);
     }
 
     private void keep(Backup backup) {

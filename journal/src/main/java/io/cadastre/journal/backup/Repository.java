@@ -6,6 +6,7 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.repository.RepositoryFiles;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -44,13 +45,6 @@ public final class Repository {
 
   private static final Pattern CLUSTER =
       Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
-
-  /** An id is a second and a state index. The index is not padded, so its length comes first. */
-  private static final Comparator<Backup> OLDEST_FIRST =
-      Comparator.comparing((Backup backup) -> backup.id().split("-", 2)[0])
-          .thenComparingInt(backup -> backup.id().length())
-          .thenComparing(Backup::id)
-          .thenComparing(Backup::clusterId);
 
   private final RepositoryFiles files;
   private final String groupId;
@@ -99,8 +93,7 @@ public final class Repository {
   private List<Backup> map(UnaryOperator<Backup> kept) {
     List<Backup> backups = new ArrayList<>();
     forEach(backup -> backups.add(kept.apply(backup)));
-    backups.sort(OLDEST_FIRST);
-    return backups;
+    return BackupOrder.oldestFirst(backups);
   }
 
   /**
@@ -176,10 +169,12 @@ public final class Repository {
   }
 
   /**
-   * When the newest backups were made, by wall clock; 0 if there is none.
+   * The backups with the latest states.
    *
+   * @param millis the date of the newest one; 0 if there is none
    * @param stateIndex of the newest one; -1 if there is none
-   * @param confirmedMillis of the newest one that a majority has confirmed
+   * @param confirmedMillis the cluster time of the newest one that a majority has confirmed; 0 if
+   *     there is none
    */
   public record Newest(long millis, long stateIndex, long confirmedMillis) {}
 
@@ -191,10 +186,10 @@ public final class Repository {
   /**
    * Looks for the newest backups, and reads no more than it must.
    *
-   * @param known whether a backup is confirmed, by id; for the next call
+   * @param known caches the results of {@link #confirmedMillis} by id, for the next call
    * @throws MetadataException UNAVAILABLE if the repository cannot be read
    */
-  public Newest newest(Map<String, Boolean> known) {
+  public Newest newest(Map<String, Long> known) {
     long newest = 0;
     long stateIndex = -1;
     try {
@@ -203,14 +198,15 @@ public final class Repository {
         for (int i = backups.size() - 1; i >= 0; i--) {
           String id = backups.get(i);
           long made = Manifest.createdMillis(id);
-          Optional<Boolean> confirmed = made == 0 ? Optional.empty() : confirmed(folder, id, known);
+          Optional<Long> confirmed =
+              made == 0 ? Optional.empty() : confirmedMillis(folder, id, known);
           if (confirmed.isPresent()) {
-            if (made > newest) {
+            if (Manifest.stateIndex(id) > stateIndex) {
               newest = made;
               stateIndex = Manifest.stateIndex(id);
             }
-            if (confirmed.get()) {
-              return new Newest(newest, stateIndex, made);
+            if (confirmed.get() > 0) {
+              return new Newest(newest, stateIndex, confirmed.get());
             }
           }
         }
@@ -221,14 +217,15 @@ public final class Repository {
     }
   }
 
-  /** Empty if it was never completed. */
-  private Optional<Boolean> confirmed(String folder, String id, Map<String, Boolean> known)
+  /** The cluster time of a backup; 0 if it is not confirmed; empty if it was never completed. */
+  private Optional<Long> confirmedMillis(String folder, String id, Map<String, Long> known)
       throws IOException {
     if (!known.containsKey(id)) {
       Optional<Backup> backup = BackupFolder.read(files, folder, id);
       if (backup.isPresent()) {
         backup.get().requireReadable();
-        known.put(id, backup.get().state() == Backup.State.CONFIRMED);
+        boolean isConfirmed = backup.get().state() == Backup.State.CONFIRMED;
+        known.put(id, isConfirmed ? backup.get().manifest().source().clusterMillis() : 0);
       }
     }
     return Optional.ofNullable(known.get(id));
@@ -275,6 +272,7 @@ public final class Repository {
   public Backup find(String id) {
     List<Backup> all = summaries();
     List<Backup> fitting = fitting(id, all);
+    requireOneEnd(fitting);
     Backup found = fitting.get(fitting.size() - 1);
     requireWhole(found, all);
     return load(found);
@@ -351,6 +349,27 @@ public final class Repository {
           "the repository has backups of several clusters; pass one of these folders to --from, or"
               + " a backup to --backup:"
               + newest.values().stream().map(this::choice).collect(Collectors.joining()));
+    }
+  }
+
+  /**
+   * Refuses to choose the newest state if the dates contradict the epochs.
+   *
+   * @param backups of one cluster, the oldest first
+   */
+  void requireOneEnd(List<Backup> backups) {
+    Backup last = backups.get(backups.size() - 1);
+    Backup highest = Collections.max(backups, Comparator.comparing(Backup::id, BackupOrder.IDS));
+    if (!last.id().equals(highest.id())) {
+      last.requireReadable();
+      highest.requireReadable();
+      throw MetadataException.invalid(
+          "backup",
+          "the backup with the latest date is not of the latest recovery. That recovery was undone,"
+              + " old masters kept running, or a clock was wrong; pass one of these folders to"
+              + " --from, or a backup to --backup:"
+              + choice(highest)
+              + choice(last));
     }
   }
 
@@ -463,7 +482,6 @@ public final class Repository {
         },
         one -> others.add(one.summary()));
     others.removeIf(one -> affected.contains(one.key()));
-    others.sort(OLDEST_FIRST);
-    return damaged(backup, backup.damage(files, chunk, what), others);
+    return damaged(backup, backup.damage(files, chunk, what), BackupOrder.oldestFirst(others));
   }
 }

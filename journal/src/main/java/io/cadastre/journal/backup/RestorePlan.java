@@ -93,6 +93,7 @@ public record RestorePlan(
       throw unreachable(point, "The earliest backup is " + text(next));
     }
     if (point.kind() == RestorePoint.Kind.END) {
+      repository.requireOneEnd(all);
       // A later backup may lie beyond a gap in the log.
       all.subList(all.indexOf(backup), all.size()).forEach(Backup::requireReadable);
     }

@@ -56,7 +56,9 @@ public final class BackupScheduler implements LeaderTask {
   private final String node;
   private final BackupBackoff backoff;
   private long lookedNanos;
-  private long begunMillis;
+
+  /** Identifies the backup that was the newest confirmed one when the last attempt began. */
+  private long precedingMillis;
 
   /**
    * @param shelf the contents of the repository
@@ -120,13 +122,9 @@ public final class BackupScheduler implements LeaderTask {
       // Before the repository is read, so that a backup that ends in between is not taken as
       // failed.
       boolean ended = backoff.isRunning() && !isUnderWay();
-      Repository.Newest newest = shelf.look();
-      long now = System.currentTimeMillis();
-      boolean due =
-          now - newest.confirmedMillis() >= intervalMillis
-              || archiver.wantsBackup(newest.stateIndex());
-      // A backup's name gives its time only to the second.
-      if (newest.confirmedMillis() + 1_000 > begunMillis) {
+      Repository.Newest newest = shelf.look(leadership.clock()::millis);
+      boolean due = shelf.isDue() || archiver.wantsBackup(newest.stateIndex());
+      if (newest.confirmedMillis() > 0 && newest.confirmedMillis() != precedingMillis) {
         backoff.reset();
       } else if (ended) {
         backoff.failed(System.nanoTime());
@@ -137,7 +135,7 @@ public final class BackupScheduler implements LeaderTask {
         // The check continues if it takes longer. The manifest is written after its verdict.
         checks.check(CHECK_MILLIS);
         // An attempt that failed before this point cost little, so it does not delay the next one.
-        begunMillis = now;
+        precedingMillis = newest.confirmedMillis();
         backoff.began();
       }
       shelf.failing(backoff.hasFailed());

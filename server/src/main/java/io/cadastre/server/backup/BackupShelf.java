@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,17 +23,22 @@ public final class BackupShelf {
   private static final Logger LOG = LoggerFactory.getLogger(BackupShelf.class);
 
   /** A leader looks more often than this. */
-  private static final long LEADS_MILLIS = TimeUnit.MINUTES.toMillis(5);
+  private static final long LEADS_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   private final Repositories repositories;
   private final String groupId;
   private final long intervalMillis;
   private final Duration keep;
   private final BooleanSupplier leads;
-  private final Map<String, Boolean> confirmed = new HashMap<>();
+  private final Map<String, Long> confirmed = new HashMap<>();
+  private volatile LongSupplier clock = System::currentTimeMillis;
+
+  /** The cluster time of the newest confirmed backup; 0 if there is none, or its age is unknown. */
   private volatile long confirmedMillis;
-  private volatile long firstMillis;
-  private volatile long lookedMillis;
+
+  private volatile boolean datedAhead;
+  private volatile long firstNanos;
+  private volatile long lookedNanos;
   private volatile String failure = "";
   private volatile boolean failing;
 
@@ -57,29 +63,40 @@ public final class BackupShelf {
   /**
    * Looks at what is there.
    *
+   * @param clusterMillis the clock that measures ages until the next call
    * @throws io.cadastre.core.error.MetadataException if it cannot be looked at
    */
-  public Repository.Newest look() {
-    lookedMillis = System.currentTimeMillis();
-    if (firstMillis == 0) {
-      firstMillis = lookedMillis;
+  public Repository.Newest look(LongSupplier clusterMillis) {
+    clock = clusterMillis;
+    lookedNanos = System.nanoTime();
+    if (firstNanos == 0) {
+      firstNanos = lookedNanos;
     }
     Repository.Newest newest =
         repositories.use(files -> new Repository(files, groupId).newest(confirmed));
-    if (newest.confirmedMillis() > confirmedMillis) {
+    datedAhead = newest.confirmedMillis() > clock.getAsLong();
+    long millis = datedAhead ? 0 : newest.confirmedMillis();
+    if (millis > confirmedMillis) {
       failure = "";
     }
-    confirmedMillis = newest.confirmedMillis();
+    confirmedMillis = millis;
     return newest;
+  }
+
+  /** Whether no confirmed backup is known to be younger than the interval. */
+  boolean isDue() {
+    return clock.getAsLong() - confirmedMillis >= intervalMillis;
   }
 
   /** Deletes old backups as `journal prune` does; those of this cluster only. */
   public void prune() {
+    // One clock that is ahead must not expire backups.
+    long nowMillis = Math.min(clock.getAsLong(), System.currentTimeMillis());
     Pruning old =
         repositories.use(
             files -> {
               Repository repository = new Repository(files, groupId);
-              Pruning found = Pruning.of(repository, keep, System.currentTimeMillis());
+              Pruning found = Pruning.of(repository, keep, nowMillis);
               found.run(repository);
               return found;
             });
@@ -99,7 +116,9 @@ public final class BackupShelf {
   }
 
   private boolean isWatched() {
-    return leads.getAsBoolean() && System.currentTimeMillis() - lookedMillis <= LEADS_MILLIS;
+    return leads.getAsBoolean()
+        && firstNanos != 0
+        && System.nanoTime() - lookedNanos <= LEADS_NANOS;
   }
 
   /** Unix time of the newest confirmed backup; 0 if none is known, -1 unless this master leads. */
@@ -128,7 +147,10 @@ public final class BackupShelf {
    */
   public long ageSeconds() {
     long confirmed = confirmedMillis;
-    long millis = System.currentTimeMillis() - (confirmed == 0 ? firstMillis : confirmed);
+    long millis =
+        confirmed == 0
+            ? TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - firstNanos)
+            : clock.getAsLong() - confirmed;
     if (!isWatched() || (confirmed == 0 && millis <= intervalMillis)) {
       return -1;
     }
@@ -150,7 +172,12 @@ public final class BackupShelf {
   /** What an operator should know. */
   public List<String> warnings() {
     List<String> warnings = new ArrayList<>();
-    if (isWatched() && ageSeconds() * 1_000 > 2 * intervalMillis) {
+    if (isWatched() && datedAhead) {
+      warnings.add(
+          "The newest confirmed backup in "
+              + repositories.configured().uri()
+              + " has a date in the future, so its age is unknown, and a new backup is due");
+    } else if (isWatched() && ageSeconds() * 1_000 > 2 * intervalMillis) {
       warnings.add(
           (confirmedMillis == 0
                   ? "There is no confirmed backup in " + repositories.configured().uri()

@@ -261,8 +261,7 @@ public final class MemberBackup implements AutoCloseable {
       repository = repositories.rated(files);
     }
     return new BackupWriter(repository, source, this::report, hash -> confirmation(hash, source))
-        .write(
-            view, expectedRows.getAsLong(), System.currentTimeMillis(), Workers.halfOfTheCores());
+        .write(view, expectedRows.getAsLong(), view.clusterMillis(), Workers.halfOfTheCores());
   }
 
   /** Also ends the work when the master stops. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.journal.backup.Backup;
 import io.cadastre.journal.backup.DirectoryFiles;
+import io.cadastre.journal.backup.Manifest;
 import io.cadastre.journal.backup.Progress;
 import io.cadastre.journal.backup.Repository;
 import io.cadastre.journal.tools.JournalBackup;
@@ -48,13 +49,17 @@ class BackupShelfTest {
   }
 
   private BackupShelf shelf(Duration interval) {
+    return shelf(CLUSTER, interval);
+  }
+
+  private BackupShelf shelf(String group, Duration interval) {
     Repositories repositories =
         new Repositories(
             new UnderFileSystems(),
             Duration.ofSeconds(60),
             new Repositories.Place(root.toString(), Map.of()),
             1 << 30);
-    return new BackupShelf(repositories, CLUSTER, interval, Duration.ZERO, () -> leads);
+    return new BackupShelf(repositories, group, interval, Duration.ZERO, () -> leads);
   }
 
   private List<Backup> backups(String cluster) {
@@ -72,7 +77,7 @@ class BackupShelfTest {
   void withoutABackupTheAgeIsNotZero() {
     BackupShelf shelf = shelf(Duration.ofHours(6));
     assertThat(shelf.ageSeconds()).as("on a follower").isEqualTo(-1);
-    shelf.look();
+    shelf.look(System::currentTimeMillis);
     assertThat(shelf.ageSeconds()).as("on the leader").isEqualTo(-1);
   }
 
@@ -80,7 +85,8 @@ class BackupShelfTest {
   void anUnconfirmedBackupIsNoneForWhoWatches() {
     BackupShelf shelf = shelf(Duration.ofMillis(-1));
     assertThat(shelf.warnings()).isEmpty();
-    assertThat(shelf.look().millis()).isGreaterThan(System.currentTimeMillis() - 600_000);
+    assertThat(shelf.look(System::currentTimeMillis).millis())
+        .isGreaterThan(System.currentTimeMillis() - 600_000);
     shelf.failed("the disk is full");
     assertThat(shelf.warnings())
         .singleElement()
@@ -93,12 +99,27 @@ class BackupShelfTest {
   @Test
   void aFormerLeaderReportsNothing() {
     BackupShelf shelf = shelf(Duration.ofMillis(-1));
-    shelf.look();
+    shelf.look(System::currentTimeMillis);
     shelf.failing(true);
     leads = false;
     assertThat(shelf.ageSeconds()).isEqualTo(-1);
     assertThat(shelf.confirmedSeconds()).isEqualTo(-1);
     assertThat(shelf.warnings()).isEmpty();
     assertThat(shelf.failureWarnings()).isEmpty();
+  }
+
+  @Test
+  void aBackupFromBeforeClusterTimeWasSetBackDelaysNoOther() throws IOException {
+    root = Path.of("../journal/src/test/resources/log-archive-1").toRealPath();
+    Manifest.Source source = new Repository(new DirectoryFiles(root)).find("").manifest().source();
+    BackupShelf shelf = shelf(source.groupId(), Duration.ofHours(6));
+    shelf.look(() -> source.clusterMillis() + 60_000);
+    assertThat(shelf.ageSeconds()).isEqualTo(60);
+    assertThat(shelf.isDue()).isFalse();
+
+    shelf.look(() -> source.clusterMillis() - 60_000);
+    assertThat(shelf.ageSeconds()).isEqualTo(-1);
+    assertThat(shelf.isDue()).isTrue();
+    assertThat(shelf.warnings()).singleElement().asString().contains("a date in the future");
   }
 }

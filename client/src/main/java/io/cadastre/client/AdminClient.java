@@ -16,6 +16,8 @@ import io.cadastre.core.api.proto.ClusterServiceGrpc;
 import io.cadastre.core.api.proto.ErrorInfo;
 import io.cadastre.core.api.proto.GetBackupRequest;
 import io.cadastre.core.api.proto.ManageRequest;
+import io.cadastre.core.api.proto.NextChange;
+import io.cadastre.core.api.proto.NextChangeRequest;
 import io.cadastre.core.api.proto.QuorumInfo;
 import io.cadastre.core.api.proto.QuorumRequest;
 import io.cadastre.core.api.proto.RepairTimeRequest;
@@ -176,6 +178,14 @@ public final class AdminClient {
         engine.master(master),
         AdminServiceGrpc.getGetBackupMethod(),
         GetBackupRequest.getDefaultInstance());
+  }
+
+  /** Dates the first change after a state index, which a restore of that state would lose. */
+  public NextChange nextChange(long stateIndex) {
+    return calls.atLeader(
+        AdminServiceGrpc.getGetNextChangeMethod(),
+        NextChangeRequest.newBuilder().setStateIndex(stateIndex).build(),
+        result -> throwIf(result.hasError(), result.getError()));
   }
 
   /** Returns a master's report about itself, as lines of text. */

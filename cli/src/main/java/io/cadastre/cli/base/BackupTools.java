@@ -168,6 +168,7 @@ public interface BackupTools {
   record Rehearsal(
       String backup,
       String clusterId,
+      String groupId,
       long epoch,
       long rows,
       long replayedEntries,
@@ -175,6 +176,9 @@ public interface BackupTools {
       long millis,
       BooleanSupplier endsAtGap,
       Restore restore) {}
+
+  /** The folder of a Raft group in a repository; the repository itself if it has no such folder. */
+  Place folder(Place repository, String groupId);
 
   /**
    * Plans the restore of a clone into a new directory. Unlike a restore to the end of the log, it

@@ -175,15 +175,14 @@ final class Drill {
         "No fault was started");
     requireFitness();
     warnings.addAll(fitness.warnings(quorum));
+    Optional<String> running = directory.runningDrill(warnings::add);
     warnings.forEach(output::warn);
-    directory
-        .runningDrill()
-        .ifPresent(
-            other -> {
-              throw new DrillEnded(
-                  Verdict.REFUSED,
-                  "No fault was started, because another drill is running in " + other + ".");
-            });
+    running.ifPresent(
+        other -> {
+          throw new DrillEnded(
+              Verdict.REFUSED,
+              "No fault was started, because another drill is running in " + other + ".");
+        });
     mounts.beforeFaults(ClusterHealth.leader(quorum));
   }
 

@@ -25,12 +25,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
  * The new directory in which a drill works. It is outside all mounts, so no store sees the drill.
  */
 final class DrillDirectory {
+  /** Other users must not change a drill's directories, but their drills must see its writes. */
+  static final DirectoryOptions READABLE = DirectoryOptions.DEFAULT.withMode(0755);
+
   private static final String PREFIX = "cadastre-drill-";
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -72,8 +76,7 @@ final class DrillDirectory {
 
   void create() {
     try {
-      Answer<Done> created =
-          client.createDirectory(path(), DirectoryOptions.DEFAULT.withMode(0700));
+      Answer<Done> created = client.createDirectory(path(), READABLE);
       mayExist = true;
       inodeId = created.value().getInodeId();
       createdIndex = created.served().stateIndex();
@@ -86,24 +89,32 @@ final class DrillDirectory {
   /**
    * The directory of an earlier drill that has written since this one began. Two faults could take
    * the majority.
+   *
+   * @param warnings gets a sentence for each directory that this user may not read
    */
-  Optional<String> runningDrill() {
-    return entries(path.parent().toString(), ListOptions.DEFAULT.withPrefix(PREFIX))
+  Optional<String> runningDrill(Consumer<String> warnings) {
+    return entries(path.parent().toString(), ListOptions.DEFAULT.withPrefix(PREFIX), warnings)
         .filter(other -> other.getId() < inodeId)
         .map(other -> path.parent().child(other.getName()).toString())
         .filter(
             other ->
-                entries(other, ListOptions.DEFAULT.withRecursive(true))
+                entries(other, ListOptions.DEFAULT.withRecursive(true), warnings)
                     .anyMatch(entry -> entry.getChangeIndex() > createdIndex))
         .findFirst();
   }
 
-  private Stream<FileStatus> entries(String directory, ListOptions options) {
+  private Stream<FileStatus> entries(
+      String directory, ListOptions options, Consumer<String> warnings) {
     List<FileStatus> entries = new ArrayList<>();
     try (ListStream pages = client.list(directory, options.withLimit(1_000))) {
       pages.forEachRemaining(page -> entries.addAll(page.entries()));
     } catch (MetadataException e) {
-      if (e.code() != ErrorCode.NOT_FOUND) {
+      if (e.code() == ErrorCode.PERMISSION_DENIED) {
+        warnings.accept(
+            "This user may not read "
+                + directory
+                + ", so a drill that runs there is not detected.");
+      } else if (e.code() != ErrorCode.NOT_FOUND) {
         throw e;
       }
     }

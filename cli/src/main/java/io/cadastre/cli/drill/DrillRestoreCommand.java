@@ -12,8 +12,6 @@ import io.cadastre.cli.format.SizeText;
 import io.cadastre.cli.format.TimeText;
 import io.cadastre.cli.journal.RepositoryPlace;
 import io.cadastre.client.MetadataClient;
-import io.cadastre.client.Served;
-import io.cadastre.core.api.proto.QuorumInfo;
 import io.cadastre.core.error.IoErrors;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.Json;
@@ -35,20 +33,18 @@ import picocli.CommandLine.Option;
     description = {
       "Test a restore: load the latest backup and the archived log into a scratch directory, and verify the result. Reports how long"
           + " that took, and which changes of the running cluster it lacks. Changes neither the cluster nor a store.",
-      "Exit code: 0 if the drill passed, 1 if there is no backup, 4 if the backup is of another cluster, 7 if the loss exceeds"
+      "Exit code: 0 if the drill passed, 1 if there is no backup, 4 if the backup is of another cluster or epoch,"
+          + " 5 if the cluster does not respond, 7 if the loss exceeds"
           + " --max-loss, 8 if the backup is damaged, the archived log has a gap after it, or the disk is too small."
     })
 final class DrillRestoreCommand extends CliCommand {
   private static final Duration CLUSTER_TIMEOUT = Duration.ofSeconds(10);
 
-  /** The running cluster, before the backup was chosen. */
-  private record Live(String masters, String clusterId, long epoch, long stateIndex) {}
-
   @Option(
       names = "--from",
       paramLabel = "REPOSITORY",
       description =
-          "Backup repository: a directory or a store URI. Default: cadastre.master.backup.repository in the configuration file.")
+          "Backup repository: a directory or a store URI. Default: cadastre.master.backup.repository in the configuration file, or else of the leader.")
   private String repository;
 
   @Mixin private RepositoryPlace place;
@@ -69,7 +65,7 @@ final class DrillRestoreCommand extends CliCommand {
   @Option(
       names = "--max-loss",
       paramLabel = "DURATION",
-      description = "Fail if the restored state lacks changes and is older than this.")
+      description = "Fail if the restored state lacks a change that is older than this.")
   private String maxLoss;
 
   @Option(
@@ -92,8 +88,26 @@ final class DrillRestoreCommand extends CliCommand {
     Optional<Duration> limit =
         Optional.ofNullable(maxLoss)
             .map(text -> context().duration(text, "--max-loss", Duration.ofHours(1)));
-    BackupTools.Place from = place.existing(context(), repository);
-    Optional<Live> live = offline ? Optional.empty() : live();
+    if (offline) {
+      return inScratch(place.existing(context(), repository), Optional.empty(), limit);
+    }
+    ClusterAddress address =
+        new ClusterLocator(context().options(), context().environment()).locate();
+    try (MetadataClient client = ClientFactory.open(context(), address)) {
+      MetadataClient brief =
+          context().options().timeout() == null ? client.withTimeout(CLUSTER_TIMEOUT) : client;
+      BackupTools.Place from = place.existing(context(), repository, brief.admin());
+      LiveCluster live = new LiveCluster(brief, address.masters().toString());
+      if (backup == null) {
+        from = context().journalTools().backups().folder(from, live.groupId());
+      }
+      return inScratch(from, Optional.of(live), limit);
+    }
+  }
+
+  private ExitCodes inScratch(
+      BackupTools.Place from, Optional<LiveCluster> live, Optional<Duration> limit)
+      throws Exception {
     return interruption.guard(
         output(),
         () -> {
@@ -106,29 +120,19 @@ final class DrillRestoreCommand extends CliCommand {
         });
   }
 
-  private Optional<Live> live() {
-    ClusterAddress address =
-        new ClusterLocator(context().options(), context().environment()).locate();
-    try (MetadataClient client = ClientFactory.open(context(), address)) {
-      MetadataClient brief =
-          context().options().timeout() == null ? client.withTimeout(CLUSTER_TIMEOUT) : client;
-      Served served = brief.exists("/").served();
-      QuorumInfo quorum = brief.admin().quorum();
-      return Optional.of(
-          new Live(
-              address.masters().toString(),
-              quorum.getClusterId(),
-              quorum.getEpoch(),
-              served.stateIndex()));
-    } catch (MetadataException e) {
-      output()
-          .warn(
-              "The backup is not compared with the cluster at "
-                  + address.masters()
-                  + ": "
-                  + e.getMessage());
-      return Optional.empty();
+  /** Negative if the time from which it is measured is in the future. */
+  private long lossMillis(BackupTools.Rehearsal plan, Optional<LiveCluster> live) {
+    if (live.isPresent()) {
+      try {
+        return live.get().lossMillis(plan);
+      } catch (MetadataException e) {
+        output()
+            .warn(
+                "The leader has not dated the first missing change, so the loss is the age of the restored state: "
+                    + e.getMessage());
+      }
     }
+    return System.currentTimeMillis() - plan.millis();
   }
 
   private Path scratch() {
@@ -161,41 +165,23 @@ final class DrillRestoreCommand extends CliCommand {
   }
 
   private ExitCodes rehearse(
-      BackupTools.Place from, Path storage, Optional<Live> live, Optional<Duration> limit)
+      BackupTools.Place from, Path storage, Optional<LiveCluster> live, Optional<Duration> limit)
       throws InterruptedException {
-    long nowMillis = System.currentTimeMillis();
     long began = System.nanoTime();
     JournalTools tools = context().journalTools();
     BackupTools.Rehearsal plan =
         tools.backups().rehearse(from, backup == null ? "" : backup, storage, this::progress);
-    live.filter(cluster -> !cluster.clusterId().equals(plan.clusterId()))
-        .ifPresent(
-            cluster -> {
-              throw new CliFailure(
-                  ExitCodes.CONFLICT,
-                  "Backup "
-                      + plan.backup()
-                      + " is of cluster "
-                      + plan.clusterId()
-                      + ", but the masters "
-                      + cluster.masters()
-                      + " are cluster "
-                      + cluster.clusterId()
-                      + ". Name the right repository or masters, or pass --offline.");
-            });
+    live.ifPresent(cluster -> cluster.requireOwn(plan));
+    long ageMillis = lossMillis(plan, live);
     tools.backups().futureDate(plan.backup()).ifPresent(output()::warn);
     plan.restore().run();
     long restoreMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
     JournalTools.Verification verified = tools.verify(storage, this::progress);
     interruption.check();
     output().clearProgress();
-    // State indexes of different epochs cannot be subtracted.
-    Optional<Long> lostEntries =
-        live.filter(cluster -> cluster.epoch() == plan.epoch())
-            .map(cluster -> Math.max(0, cluster.stateIndex() - plan.stateIndex()));
-    long lossMillis =
-        lostEntries.equals(Optional.of(0L)) ? 0 : Math.max(0, nowMillis - plan.millis());
-    DrillEnded end = judge(plan, verified, lossMillis, limit);
+    Optional<Long> lostEntries = live.map(cluster -> cluster.lostEntries(plan));
+    long lossMillis = Math.max(0, ageMillis);
+    DrillEnded end = judge(plan, verified, ageMillis, limit);
     Verdict verdict = end.verdict;
     String reason = end.getMessage();
     if (json()) {
@@ -221,7 +207,7 @@ final class DrillRestoreCommand extends CliCommand {
           "Restored state",
           "index " + SizeText.count(plan.stateIndex()) + " of " + Json.utc(plan.millis()));
       line("Restore took", TimeText.elapsed(restoreMillis));
-      line("Would be lost", loss(lostEntries, lossMillis));
+      line("Would be lost", ageMillis < 0 ? "unknown" : loss(lostEntries, lossMillis));
       output().line(verdict.text() + ": " + reason);
     }
     return verdict.exit;
@@ -253,12 +239,18 @@ final class DrillRestoreCommand extends CliCommand {
       // A newer backup may lie beyond the gap.
       output().warn(gap);
     }
+    if (limit.isPresent() && -lossMillis > limit.get().toMillis()) {
+      return new DrillEnded(
+          Verdict.LIMIT_EXCEEDED,
+          "The backup is intact, but its state has a date in the future, so the loss is unknown."
+              + " Check the clocks, and take a new backup.");
+    }
     if (limit.isPresent() && lossMillis > limit.get().toMillis()) {
       return new DrillEnded(
           Verdict.LIMIT_EXCEEDED,
-          "The backup is intact, but its state is "
+          "The backup is intact, but the period of the loss is "
               + TimeText.elapsed(lossMillis)
-              + " old, and --max-loss is "
+              + ", and --max-loss is "
               + TimeText.elapsed(limit.get().toMillis())
               + ".");
     }
@@ -274,7 +266,7 @@ final class DrillRestoreCommand extends CliCommand {
                     ? "nothing"
                     : SizeText.count(count)
                         + (count == 1 ? " journal entry" : " journal entries")
-                        + period)
+                        + (millis == 0 ? " without changes" : period))
         .orElse("any changes" + period);
   }
 

@@ -74,7 +74,7 @@ final class Workload {
   void start(String parent, List<QuorumMember> members, int rate) {
     for (int i = 0; i < WRITERS; i++) {
       String path = parent + "/writer-" + (i + 1);
-      writing.createDirectory(path);
+      writing.createDirectory(path, DrillDirectory.READABLE);
       writing.createFile(path + "/0", CheckedDirectory.EMPTY_FILE);
       directories.add(new CheckedDirectory(path, violations));
     }

@@ -43,7 +43,8 @@ final class JournalBackupCommand extends CliCommand {
       description =
           "Backup repository for one or more clusters: a store URI, or a directory on the"
               + " host of the master that writes the backup (created if its parent exists)."
-              + " Default: cadastre.master.backup.repository in the configuration file.")
+              + " Default: cadastre.master.backup.repository in the configuration file, or else of"
+              + " the leader.")
   private String repository;
 
   @Mixin private RepositoryPlace place;
@@ -58,7 +59,7 @@ final class JournalBackupCommand extends CliCommand {
                     client.admin(),
                     ClientFactory.timeout(context(), address),
                     output()::progressAnywhere)
-                .run(place.of(context(), repository), master);
+                .run(place.of(context(), repository, client.admin()), master);
         JournalRestoreCommand.print(output(), json(), result.report());
         return result.confirmed() ? ExitCodes.OK : ExitCodes.PARTIAL;
       }

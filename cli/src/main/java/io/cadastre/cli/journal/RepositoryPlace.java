@@ -5,16 +5,23 @@ import io.cadastre.cli.base.CliContext;
 import io.cadastre.cli.base.CliFailure;
 import io.cadastre.cli.base.ClusterLocator;
 import io.cadastre.cli.base.ExitCodes;
+import io.cadastre.cli.quorum.ClusterHealth;
+import io.cadastre.client.AdminClient;
 import io.cadastre.core.config.BareNumbers;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
+import io.cadastre.core.config.SecretReference;
+import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.repository.RepositoryUris;
+import io.cadastre.core.secret.Redactor;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
 /**
@@ -24,6 +31,9 @@ import picocli.CommandLine.Option;
  */
 public final class RepositoryPlace {
   private static final String FILE = "file:";
+  private static final String MISSING =
+      "Missing backup repository. Pass a directory or a store URI, or set"
+          + " cadastre.master.backup.repository in the configuration file";
 
   @Option(
       names = "--option",
@@ -47,9 +57,7 @@ public final class RepositoryPlace {
     String configured = configuration.map(all -> all.get(ConfigKeys.BACKUP_REPOSITORY)).orElse("");
     String given = text == null ? configured : text;
     if (given.isEmpty() && text == null) {
-      throw CliFailure.usage(
-          "Missing backup repository. Pass a directory or a store URI, or set"
-              + " cadastre.master.backup.repository in the configuration file");
+      throw CliFailure.usage(MISSING);
     }
     Map<String, String> all = new HashMap<>();
     if (RepositoryUris.isWithin(given, configured)) {
@@ -68,6 +76,39 @@ public final class RepositoryPlace {
         configuration
             .map(settings -> settings.get(ConfigKeys.UFS_PLUGINS_DIR))
             .orElseGet(ConfigKeys.UFS_PLUGINS_DIR::defaultValue));
+  }
+
+  /** As above, but the last default is the leader's repository, whose options the masters have. */
+  BackupTools.Place of(CliContext context, String text, AdminClient admin) {
+    return of(context, isNamed(context, text) ? text : ofLeader(admin).uri());
+  }
+
+  private static boolean isNamed(CliContext context, String text) {
+    return text != null
+        || configuration(context)
+            .filter(all -> !all.get(ConfigKeys.BACKUP_REPOSITORY).isEmpty())
+            .isPresent();
+  }
+
+  /** The settings of a running master, with redacted secrets. */
+  private record Configured(String uri, String options) {}
+
+  private static Configured ofLeader(AdminClient admin) {
+    Map<String, String> settings = new HashMap<>();
+    try {
+      admin
+          .diagnostics()
+          .settings(ClusterHealth.leader(admin.quorum()).getClientAddress())
+          .getSettingsList()
+          .forEach(setting -> settings.put(setting.getKey(), setting.getValue()));
+    } catch (MetadataException e) {
+      throw CliFailure.usage(MISSING + ". The leader's setting cannot be read: " + e.getMessage());
+    }
+    String uri = settings.getOrDefault(ConfigKeys.BACKUP_REPOSITORY.name(), "");
+    if (uri.isEmpty()) {
+      throw CliFailure.usage(MISSING + ". The leader has no repository either");
+    }
+    return new Configured(uri, settings.getOrDefault(ConfigKeys.BACKUP_OPTIONS.name(), ""));
   }
 
   private static Optional<Configuration> configuration(CliContext context) {
@@ -89,6 +130,35 @@ public final class RepositoryPlace {
           ExitCodes.NO, "There is no directory " + place.uri() + " to read backups from");
     }
     return place;
+  }
+
+  /**
+   * As above, but the last default is the leader's repository, with its options other than secrets.
+   * A master must not choose which files and variables of this machine are read.
+   */
+  public BackupTools.Place existing(CliContext context, String text, AdminClient admin) {
+    if (isNamed(context, text)) {
+      return existing(context, text);
+    }
+    Configured leaders = ofLeader(admin);
+    BackupTools.Place place = existing(context, leaders.uri());
+    Map<String, String> all =
+        new TreeMap<>(ConfigKeys.BACKUP_OPTIONS.parse(leaders.options(), "the leader"));
+    all.putAll(options);
+    String secrets =
+        all.keySet().stream()
+            .filter(name -> !options.containsKey(name) && isSecret(all.get(name)))
+            .map(name -> " --option " + name + "=env:VARIABLE")
+            .collect(Collectors.joining());
+    if (!secrets.isEmpty()) {
+      throw CliFailure.usage(
+          "The cluster's repository " + place.uri() + " needs credentials. Pass" + secrets);
+    }
+    return new BackupTools.Place(place.uri(), all, place.plugins());
+  }
+
+  private static boolean isSecret(String value) {
+    return SecretReference.isReference(value) || value.contains(Redactor.HIDDEN);
   }
 
   private static boolean isStore(String text) {

@@ -357,6 +357,19 @@ final class RepositoryTools implements BackupTools {
   }
 
   @Override
+  public Place folder(Place place, String groupId) {
+    try (RepositoryFiles files = open(place)) {
+      return files.list(groupId).isEmpty()
+          ? place
+          : new Place(
+              place.uri().replaceFirst("/*$", "/" + groupId), place.options(), place.plugins());
+    } catch (IOException e) {
+      throw new MetadataException(
+          ErrorCode.UNAVAILABLE, "The repository cannot be read: " + IoErrors.text(e), e);
+    }
+  }
+
+  @Override
   public Rehearsal rehearse(
       Place place, String backup, Path storageDir, Consumer<String> progress) {
     RestorePlan plan;
@@ -374,6 +387,7 @@ final class RepositoryTools implements BackupTools {
     return new Rehearsal(
         manifest.id(),
         manifest.source().clusterId(),
+        manifest.source().groupId(),
         manifest.source().epoch(),
         manifest.hash().rows(),
         plan.entries(),

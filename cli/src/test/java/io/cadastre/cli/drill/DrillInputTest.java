@@ -49,6 +49,6 @@ class DrillInputTest {
   void restoreDoesNotIgnoreOptionsBeforeIt() {
     assertRefused(drill("--in", "/var/tmp", "restore"), "--in before `restore`");
     assertRefused(drill("--wait", "restore"), "--wait before `restore`");
-    assertRefused(drill("--json", "restore"), "Missing backup repository");
+    assertRefused(drill("--json", "restore", "--timeout=1s"), "Missing backup repository");
   }
 }

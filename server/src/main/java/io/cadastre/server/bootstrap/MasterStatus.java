@@ -216,6 +216,11 @@ final class MasterStatus implements NodeStatus, HealthSource {
     return epochs.epoch();
   }
 
+  @Override
+  public long clusterMillis() {
+    return role.require().clock().millis();
+  }
+
   private String ownAddress() {
     return journal
         .membership()

@@ -30,6 +30,9 @@ public interface NodeStatus {
    */
   void checkSuccessor(String node);
 
+  /** Cluster time. Fails with NOT_LEADER on a follower. */
+  long clusterMillis();
+
   QuorumInfo quorum();
 
   /** The same with what each member says of itself; within about a second. */

@@ -11,6 +11,8 @@ import io.cadastre.core.api.proto.CheckStateResult;
 import io.cadastre.core.api.proto.CheckpointRequest;
 import io.cadastre.core.api.proto.CheckpointResult;
 import io.cadastre.core.api.proto.GetBackupRequest;
+import io.cadastre.core.api.proto.NextChange;
+import io.cadastre.core.api.proto.NextChangeRequest;
 import io.cadastre.core.api.proto.NodeInfo;
 import io.cadastre.core.api.proto.NodeInfoRequest;
 import io.cadastre.core.api.proto.QuorumInfo;
@@ -30,6 +32,7 @@ import io.cadastre.core.secret.Redactor;
 import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.server.access.Caller;
 import io.cadastre.server.backup.MemberBackup;
+import io.cadastre.server.backup.MissingChanges;
 import io.cadastre.server.backup.Repositories;
 import io.cadastre.server.call.AuditLog;
 import io.cadastre.server.call.CallerResolver;
@@ -234,6 +237,16 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
   @Override
   public void getBackup(GetBackupRequest request, StreamObserver<BackupStatus> observer) {
     tell(() -> CompletableFuture.completedFuture(backup.status()), observer);
+  }
+
+  @Override
+  public void getNextChange(NextChangeRequest request, StreamObserver<NextChange> observer) {
+    run(
+        observer,
+        "next_change",
+        "index=" + request.getStateIndex(),
+        () -> MissingChanges.first(journal, request.getStateIndex(), status::clusterMillis),
+        error -> NextChange.newBuilder().setError(ErrorInfos.toProto(error)).build());
   }
 
   @Override

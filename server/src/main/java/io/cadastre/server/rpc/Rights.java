@@ -42,6 +42,7 @@ final class Rights {
         AdminServiceGrpc.getTransferLeadershipMethod(),
         AdminServiceGrpc.getRepairTimeMethod(),
         AdminServiceGrpc.getGetBackupMethod(),
+        AdminServiceGrpc.getGetNextChangeMethod(),
         ClusterServiceGrpc.getManageMethod());
     put(
         Right.CLUSTER,

@@ -191,6 +191,48 @@ class DrillRestoreTest {
     assertThat(drill("--offline").succeeds().out()).contains("any changes of the last");
   }
 
+  @Test
+  void anUnreachableClusterIsNoPass() {
+    start("master", Map.of());
+    backUp();
+    master.stop();
+    drill("--timeout=1s").refuses(5, "--offline");
+  }
+
+  @Test
+  void theLossBeginsWithTheFirstMissingChange() {
+    start("master", Map.of());
+    backUp();
+    assertThat(figure("lossMillis")).as("only the backup's confirmation is missing").isZero();
+    long began = System.nanoTime();
+    shell.run("fs", "mkdir", "/b").succeeds();
+    assertThat(figure("lossMillis")).isBetween(1L, (System.nanoTime() - began) / 1_000_000);
+  }
+
+  @Test
+  void theRunningClusterNamesItsRepositoryAndItsFolder() {
+    start("other", Map.of());
+    backUp();
+    master.close();
+    startArchiving();
+    shell.run("drill", "restore", "--in=" + scratch).succeeds();
+    await().atMost(Waits.TIMEOUT).until(() -> shell.run("journal", "backup").exit() == 0);
+  }
+
+  @Test
+  void anAbandonedEpochIsNoPass() {
+    start("master", Map.of());
+    backUp();
+    master.stop();
+    shell
+        .run("quorum", "recover", "--yes", "--dir=" + master.directory().resolve("data"))
+        .succeeds();
+    master.start();
+    drill().refuses(4, "epoch 1", "epoch 2");
+    backUp();
+    drill().succeeds();
+  }
+
   private Set<Path> files() throws IOException {
     try (Stream<Path> all = Files.walk(repository)) {
       return all.filter(Files::isRegularFile).collect(Collectors.toSet());

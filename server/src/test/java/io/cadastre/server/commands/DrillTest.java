@@ -72,6 +72,15 @@ class DrillTest {
     use(new MasterCluster(directory.resolve("masters")));
   }
 
+  private void startWithOperator() throws IOException {
+    Path groups = Files.writeString(directory.resolve("groups"), "operators = olga");
+    use(
+        new MasterCluster(
+            directory.resolve("masters"),
+            PlantedBug.NONE,
+            Map.of("cadastre.security.groups.file", groups.toString())));
+  }
+
   private void use(MasterCluster started) {
     cluster = started;
     client = cluster.client();
@@ -228,17 +237,30 @@ class DrillTest {
   }
 
   @Test
-  void aSecondDrillIsRefusedAndAnInterruptRecoversAndCleansUp() {
-    start();
+  void aSecondDrillIsRefusedAndAnInterruptRecoversAndCleansUp() throws IOException {
+    startWithOperator();
     Path recovered = directory.resolve("recovered");
-    Running first = new Running(PATIENT, "--fault=:", "--recover=: >" + recovered);
+    client.createDirectory("/drills", DirectoryOptions.DEFAULT.withMode(0777));
+    Running first = new Running(PATIENT, "--in=/drills", "--fault=:", "--recover=: >" + recovered);
     first.awaitNote("Round 1");
-    assertThat(result(shell.run(arguments(PATIENT)), 4).get("reason").toString())
+    assertThat(
+            result(shell.run(arguments(PATIENT, "--in=/drills", "--user=olga")), 4)
+                .get("reason")
+                .toString())
         .contains("another drill");
     first.thread.interrupt();
     assertThat(result(first.result.join(), 130)).containsEntry("remaining", List.of());
     assertThat(recovered).exists();
-    assertThat(names("/")).isEmpty();
+    assertThat(names("/drills")).isEmpty();
+  }
+
+  @Test
+  void anotherUsersClosedLeftoverIsOnlyAWarning() throws IOException {
+    startWithOperator();
+    client.createDirectory("/drills", DirectoryOptions.DEFAULT.withMode(0777));
+    client.createDirectory("/drills/cadastre-drill-old", DirectoryOptions.DEFAULT.withMode(0700));
+    Said said = shell.run(arguments(PATIENT, "--in=/drills", "--user=olga"));
+    assertThat(result(said, 0).get("warnings").toString()).contains("cadastre-drill-old");
   }
 
   @Test

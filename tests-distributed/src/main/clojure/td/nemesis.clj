@@ -18,6 +18,7 @@
     :wipe           a master loses its disk and comes back with an empty one
     :change         members come, go, or get or lose their vote; see td.membership
     :roll           all masters are restarted one after the other by scripts/roll
+    :finalize       the leader raises the format level after an upgrade
     :transfer       the leader hands over to the master in :value, or else to the next one
     :await-writes   waits until the cluster has applied some more entries, or with a :value, until it has reached that index
     :stop-load      ends td.generator/until-stopped"
@@ -152,6 +153,7 @@
                               :wipe (membership/wipe! test value)
                               :change (membership/change! test cluster/hang-s value)
                               :roll (roll/roll! test)
+                              :finalize (.getLevel (.finalizeUpgrade (.admin ^MetadataClient (:admin test))))
                               :transfer (transfer! test value)
                               :await-writes (await-writes test value)
                               :stop-load value))

@@ -35,14 +35,14 @@
 
 (defn- planned
   "A test of this many rolling restarts, under 16 writers."
-  [options name {:keys [rolls rate pause-s checkers] :or {rate 400 pause-s 2}}]
+  [options name {:keys [rolls rate pause-s then checkers] :or {rate 400 pause-s 2}}]
   (proof/test-map options name (workload/mixed)
                   {:concurrency 16
                    :rate rate
                    :java-options cluster/restarted-java-options
                    :faults (concat (proof/load-for 10)
                                    (mapcat (fn [f] [(proof/fault f) (proof/load-for pause-s)])
-                                           (repeat rolls :roll))
+                                           (concat (repeat rolls :roll) then))
                                    [proof/stop-load])
                    :checkers (assoc checkers
                                     :gaps (checker/write-gaps #{:roll})
@@ -81,8 +81,8 @@
   (format-level test))
 
 (def ^:private raise-s
-  "The leader checks every 10 s whether it can raise the format level. The load continues for longer, so that it also runs
-  while the existing entries are counted."
+  "The leader checks every 10 s whether it can raise the format level up to 13. The load continues for longer, so that it also
+  runs while the existing entries are counted."
   12)
 
 (defn- compare-totals
@@ -118,6 +118,7 @@
         plan {:rolls 1
               :rate proof/gentle-rate
               :pause-s raise-s
+              :then [:finalize]
               :checkers {:totals (fn [test _] (:totals test {:valid? :unknown}))}}
         result (proven "A cluster of an earlier release rolls to this one under 16 writers"
                        (-> (planned options (str "upgrade-" (.getName (io/file release))) plan)

@@ -14,6 +14,8 @@ import io.cadastre.core.api.proto.CheckpointResult;
 import io.cadastre.core.api.proto.ClusterReport;
 import io.cadastre.core.api.proto.ClusterServiceGrpc;
 import io.cadastre.core.api.proto.ErrorInfo;
+import io.cadastre.core.api.proto.FinalizeUpgradeRequest;
+import io.cadastre.core.api.proto.FinalizeUpgradeResult;
 import io.cadastre.core.api.proto.GetBackupRequest;
 import io.cadastre.core.api.proto.ManageRequest;
 import io.cadastre.core.api.proto.NextChange;
@@ -266,6 +268,19 @@ public final class AdminClient {
             .setCallerMillis(System.currentTimeMillis())
             .setPreview(preview)
             .build(),
+        result -> throwIf(result.hasError(), result.getError()));
+  }
+
+  /**
+   * Raises the format level now. Older releases cannot run the cluster afterwards. For superusers.
+   *
+   * @throws MetadataException UNSUPPORTED if a master is unreachable or runs an older release, or
+   *     if the leader's configuration keeps the level
+   */
+  public FinalizeUpgradeResult finalizeUpgrade() {
+    return calls.atLeader(
+        AdminServiceGrpc.getFinalizeUpgradeMethod(),
+        FinalizeUpgradeRequest.getDefaultInstance(),
         result -> throwIf(result.hasError(), result.getError()));
   }
 

@@ -5,12 +5,13 @@ import io.cadastre.cli.base.CliContext;
 import io.cadastre.cli.base.CliFailure;
 import io.cadastre.cli.base.ClusterLocator;
 import io.cadastre.cli.base.ExitCodes;
-import io.cadastre.cli.quorum.ClusterHealth;
 import io.cadastre.client.AdminClient;
+import io.cadastre.core.api.proto.QuorumInfo;
 import io.cadastre.core.config.BareNumbers;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
 import io.cadastre.core.config.SecretReference;
+import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.repository.RepositoryUris;
 import io.cadastre.core.secret.Redactor;
@@ -96,9 +97,16 @@ public final class RepositoryPlace {
   private static Configured ofLeader(AdminClient admin) {
     Map<String, String> settings = new HashMap<>();
     try {
+      QuorumInfo quorum = admin.quorum();
+      String leader =
+          quorum.getMembersList().stream()
+              .filter(member -> member.getNode().equals(quorum.getLeader()))
+              .findFirst()
+              .orElseThrow(() -> new MetadataException(ErrorCode.UNAVAILABLE, "There is no leader"))
+              .getClientAddress();
       admin
           .diagnostics()
-          .settings(ClusterHealth.leader(admin.quorum()).getClientAddress())
+          .settings(leader)
           .getSettingsList()
           .forEach(setting -> settings.put(setting.getKey(), setting.getValue()));
     } catch (MetadataException e) {

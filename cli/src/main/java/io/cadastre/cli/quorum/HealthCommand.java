@@ -24,7 +24,8 @@ import picocli.CommandLine.Command;
       "0: the leader is serving, and has had contact with all other masters within 5"
           + " s. 7: the leader is serving, but a master is unreachable, stalled, rolled"
           + " back or fetching a snapshot, or a master of another epoch is running. 5: no"
-          + " leader is serving within --timeout (default 10 s). Other warnings do not change the exit code."
+          + " leader is serving within --timeout (default 10 s). Other warnings do not change the exit code.",
+      "After an upgrade, it also says to which release the cluster can still return."
     })
 public final class HealthCommand extends ClusterCommand {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -37,7 +38,9 @@ public final class HealthCommand extends ClusterCommand {
 
   @Override
   protected ExitCodes run(MetadataClient client) {
-    QuorumInfo quorum = withStalledMembers(servingQuorum(client), client.admin().askedQuorum());
+    QuorumInfo serving = servingQuorum(client);
+    QuorumInfo asked = client.admin().askedQuorum();
+    QuorumInfo quorum = withStalledMembers(serving, asked);
     List<QuorumMember> silent = ClusterHealth.unreachable(quorum);
     List<QuorumMember> unready =
         quorum.getMembersList().stream()
@@ -59,6 +62,9 @@ public final class HealthCommand extends ClusterCommand {
                       .put("conflicts", quorum.getConflictsList())
                       .put("leader", quorum.getLeader())
                       .put("members", quorum.getMembersCount())
+                      .put(
+                          "upgrade",
+                          asked.hasUpgrade() ? UpgradeText.json(asked.getUpgrade()) : null)
                       .putAll("silent", silent, QuorumMember::getNode)
                       .putAll("notServing", unready, QuorumMember::getNode)));
     } else {
@@ -75,6 +81,7 @@ public final class HealthCommand extends ClusterCommand {
                           + " is unreachable; the last contact was "
                           + TimeText.elapsed(member.getLastContactMillis())
                           + " ago"));
+      UpgradeText.lines(asked.getUpgrade()).forEach(output()::line);
       warnings.lines().forEach(line -> output().line("Warning: " + output().name(line)));
     }
     return healthy ? ExitCodes.OK : ExitCodes.PARTIAL;

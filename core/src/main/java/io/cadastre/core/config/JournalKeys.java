@@ -42,7 +42,8 @@ public interface JournalKeys {
       key("cadastre.master.journal.format.raise", ValueTypes.bool())
           .defaultValue("true")
           .doc(
-              "Whether the leader raises the journal's format level once every master runs a"
-                  + " release that supports it. Set it to false on all masters before an upgrade that"
-                  + " you may want to roll back: an older release cannot start on a higher level.");
+              "Whether the leader raises the journal's format level once every master has run a"
+                  + " release that supports it for a day, or on `cadastre quorum finalize-upgrade`."
+                  + " Set it to false on all masters to keep a downgrade possible for longer: an older"
+                  + " release cannot start on a higher level.");
 }

@@ -1,5 +1,9 @@
 package io.cadastre.journal.record;
 
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
 /**
  * Versions of the journal format. Each entry carries the version of its layout. A cluster also has
  * a format level, which determines the kinds of record that its leader may write. A journaled
@@ -140,5 +144,14 @@ public final class FormatVersion {
   /** From this level on, a guarded mount records how many deletes keep it guarded. */
   public static final int GUARD_DELETES = 14;
 
+  /** The releases by the newest level that they support. */
+  private static final NavigableMap<Integer, String> RELEASES =
+      new TreeMap<>(Map.of(6, "0.1.0", 10, "0.2.0", 12, "0.3.0", 13, "0.4.0", 14, "0.5.0"));
+
   private FormatVersion() {}
+
+  /** The oldest release that supports a level up to {@link #LEVEL}. */
+  public static String oldestRelease(int level) {
+    return RELEASES.ceilingEntry(level).getValue();
+  }
 }

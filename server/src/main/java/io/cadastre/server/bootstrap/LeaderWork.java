@@ -7,7 +7,6 @@ import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.time.TimeSource;
 import io.cadastre.server.namespace.through.IntentResolver;
 import io.cadastre.server.namespace.upkeep.ChangeTrimmer;
-import io.cadastre.server.namespace.upkeep.FormatRaiser;
 import io.cadastre.server.namespace.upkeep.IncompleteFiles;
 import io.cadastre.server.namespace.upkeep.IntentSettler;
 import io.cadastre.server.namespace.upkeep.KeyLeaseExpirer;
@@ -17,6 +16,7 @@ import io.cadastre.server.namespace.upkeep.MountPlaces;
 import io.cadastre.server.namespace.upkeep.OperationExpirer;
 import io.cadastre.server.namespace.upkeep.Reclaimer;
 import io.cadastre.server.namespace.upkeep.TotalsCounter;
+import io.cadastre.server.quorum.FormatRaiser;
 import io.cadastre.server.quorum.MemberFormats;
 import io.cadastre.server.quorum.MemberInfos;
 import io.cadastre.server.quorum.PreferredLeader;
@@ -51,8 +51,8 @@ final class LeaderWork {
       ClusterParts clusters,
       BalanceParts balances,
       Metrics metrics,
-      MasterParts parts) {
-    MemberFormats formats = new MemberFormats(members, parts.formatLevel());
+      MemberFormats formats,
+      FormatRaiser raiser) {
     return List.of(
         new Reclaimer(
             configuration.get(ConfigKeys.RECLAIM_ENTRIES_PER_SECOND),
@@ -117,8 +117,7 @@ final class LeaderWork {
             () -> preferences(members),
             quorum,
             System::nanoTime),
-        new FormatRaiser(
-            configuration.get(ConfigKeys.JOURNAL_FORMAT_RAISE) ? formats::common : () -> 0));
+        raiser);
   }
 
   private static Map<String, Integer> preferences(MemberInfos members) {

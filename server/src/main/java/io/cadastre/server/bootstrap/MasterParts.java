@@ -8,6 +8,8 @@ import io.cadastre.server.cache.DirectoryCache;
 import io.cadastre.server.lock.LockMetrics;
 import io.cadastre.server.lock.LockSettings;
 import io.cadastre.server.lock.LockTable;
+import io.cadastre.server.quorum.FormatRaiser;
+import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BiFunction;
@@ -22,6 +24,7 @@ import java.util.function.Supplier;
  * @param lockTables makes the path locks of each term
  * @param clusterTime what cluster time follows while this master leads
  * @param formatLevel the newest format level that this master announces, and lets a cluster reach
+ * @param formatDelay how long an upgrade can be undone
  * @param journals opens the journal
  */
 record MasterParts(
@@ -30,6 +33,7 @@ record MasterParts(
     LockTables lockTables,
     TimeSource clusterTime,
     int formatLevel,
+    Duration formatDelay,
     Journals journals) {
   /** As they are. */
   static final MasterParts DEFAULT =
@@ -39,6 +43,7 @@ record MasterParts(
           LockTable::new,
           TimeSource.system(),
           FormatVersion.LEVEL,
+          FormatRaiser.DELAY,
           Journals.RATIS);
 
   /** The constructor of {@link LockTable}. */
@@ -53,26 +58,37 @@ record MasterParts(
   }
 
   MasterParts withTermFence(Supplier<TermFence> other) {
-    return new MasterParts(other, directoryCache, lockTables, clusterTime, formatLevel, journals);
+    return new MasterParts(
+        other, directoryCache, lockTables, clusterTime, formatLevel, formatDelay, journals);
   }
 
   MasterParts withDirectoryCache(BiFunction<Integer, BlockCache, DirectoryCache> other) {
-    return new MasterParts(termFence, other, lockTables, clusterTime, formatLevel, journals);
+    return new MasterParts(
+        termFence, other, lockTables, clusterTime, formatLevel, formatDelay, journals);
   }
 
   MasterParts withLockTables(LockTables other) {
-    return new MasterParts(termFence, directoryCache, other, clusterTime, formatLevel, journals);
+    return new MasterParts(
+        termFence, directoryCache, other, clusterTime, formatLevel, formatDelay, journals);
   }
 
   MasterParts withClusterTime(TimeSource other) {
-    return new MasterParts(termFence, directoryCache, lockTables, other, formatLevel, journals);
+    return new MasterParts(
+        termFence, directoryCache, lockTables, other, formatLevel, formatDelay, journals);
   }
 
   MasterParts withFormatLevel(int other) {
-    return new MasterParts(termFence, directoryCache, lockTables, clusterTime, other, journals);
+    return new MasterParts(
+        termFence, directoryCache, lockTables, clusterTime, other, formatDelay, journals);
+  }
+
+  MasterParts withFormatDelay(Duration other) {
+    return new MasterParts(
+        termFence, directoryCache, lockTables, clusterTime, formatLevel, other, journals);
   }
 
   MasterParts withJournals(Journals other) {
-    return new MasterParts(termFence, directoryCache, lockTables, clusterTime, formatLevel, other);
+    return new MasterParts(
+        termFence, directoryCache, lockTables, clusterTime, formatLevel, formatDelay, other);
   }
 }

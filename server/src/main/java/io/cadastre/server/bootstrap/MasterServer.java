@@ -43,9 +43,11 @@ import io.cadastre.server.namespace.listing.ListViews;
 import io.cadastre.server.quorum.Dialer;
 import io.cadastre.server.quorum.DiskWatch;
 import io.cadastre.server.quorum.FollowerLag;
+import io.cadastre.server.quorum.FormatRaiser;
 import io.cadastre.server.quorum.MasterHosts;
 import io.cadastre.server.quorum.MasterRole;
 import io.cadastre.server.quorum.MemberChanges;
+import io.cadastre.server.quorum.MemberFormats;
 import io.cadastre.server.quorum.MemberInfos;
 import io.cadastre.server.quorum.MemberMetrics;
 import io.cadastre.server.quorum.RaftQuorum;
@@ -91,6 +93,8 @@ public final class MasterServer implements AutoCloseable {
   private final HttpParts http;
   private final MemberInfos others;
   private final MasterStatus status;
+  private final MemberFormats formats;
+  private final FormatRaiser raiser;
   private final Metrics metrics = new Metrics();
   private final UnreadBytes unread =
       new UnreadBytes(MemoryBudget.ofProcess().bytes(MemoryBound.UNREAD_RESPONSES));
@@ -219,6 +223,8 @@ public final class MasterServer implements AutoCloseable {
       audit = opened.add(audit(configuration, name));
       fitness = opened.add(fitness(configuration, following, parts));
       status = status(configuration, name, parts.formatLevel());
+      formats = new MemberFormats(others, parts.formatLevel(), status::uptimeMillis);
+      raiser = raiser(configuration, parts);
       haltIfDifferent(name, fatal);
       replica = replica(configuration, following, changes, syncs, failpoints);
       opened.add(replica.link()::close);
@@ -230,7 +236,7 @@ public final class MasterServer implements AutoCloseable {
       mountStates = namespace.mounts();
       views = opened.add(namespace.views());
       quorum = new RaftQuorum(journal, role, name, fitness::isLessFit);
-      wire(configuration, parts, leaderWork(configuration, ufs, changes, syncs, parts));
+      wire(configuration, parts, leaderWork(configuration, ufs, changes, syncs));
       opened.add(role::notLeading);
       rpc = opened.add(rpc(configuration, self, namespace));
       rpcAddress = new HostPort(configuration.get(ConfigKeys.MASTER_BIND_ADDRESS), self.rpcPort());
@@ -274,11 +280,7 @@ public final class MasterServer implements AutoCloseable {
   }
 
   private List<LeaderTask> leaderWork(
-      Configuration configuration,
-      UfsParts ufs,
-      ChangeParts changes,
-      SyncParts syncs,
-      MasterParts parts) {
+      Configuration configuration, UfsParts ufs, ChangeParts changes, SyncParts syncs) {
     return LeaderWork.of(
         configuration,
         ufs,
@@ -290,7 +292,16 @@ public final class MasterServer implements AutoCloseable {
         clusters,
         balances,
         metrics,
-        parts);
+        formats,
+        raiser);
+  }
+
+  private FormatRaiser raiser(Configuration configuration, MasterParts parts) {
+    return new FormatRaiser(
+        role::require,
+        formats,
+        configuration.get(ConfigKeys.JOURNAL_FORMAT_RAISE),
+        parts.formatDelay());
   }
 
   private UfsParts ufs(
@@ -494,6 +505,7 @@ public final class MasterServer implements AutoCloseable {
                 new MemberChanges(
                     role, journal, others, hosts, storage.groupId(), dialer, fitness::isStuck),
                 new TimeRepair(role, journal),
+                raiser,
                 backups.backup(),
                 executors.admin,
                 callers,

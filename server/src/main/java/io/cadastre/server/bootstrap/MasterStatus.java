@@ -59,6 +59,7 @@ final class MasterStatus implements NodeStatus, HealthSource {
   private final WasteWatch waste;
   private final QuorumStatus quorum;
   private final long startedMillis = System.currentTimeMillis();
+  private final long startedNanos = System.nanoTime();
 
   /**
    * @param members queries the other members
@@ -103,6 +104,10 @@ final class MasterStatus implements NodeStatus, HealthSource {
   /** This master's name. */
   String node() {
     return node;
+  }
+
+  long uptimeMillis() {
+    return (System.nanoTime() - startedNanos) / 1_000_000;
   }
 
   /** The conditions that need an operator's attention. */
@@ -196,6 +201,7 @@ final class MasterStatus implements NodeStatus, HealthSource {
         .setVersion(Build.VERSION)
         .setCommit(Build.COMMIT)
         .setStartedMillis(startedMillis)
+        .setUptimeMillis(uptimeMillis())
         .setSnapshotIndex(Math.max(0, journal.snapshotIndex()))
         .setPid(ProcessHandle.current().pid())
         .setFormatLevel(formatLevel)

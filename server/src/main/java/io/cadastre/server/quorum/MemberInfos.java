@@ -6,6 +6,7 @@ import io.cadastre.core.api.proto.NodeInfo;
 import io.cadastre.core.api.proto.NodeInfoRequest;
 import io.cadastre.journal.raft.Membership;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -27,10 +28,9 @@ public final class MemberInfos {
     this.dialer = dialer;
   }
 
-  /** How many other members there are. */
-  int others() {
-    return (int)
-        members.get().names().stream().filter(name -> !name.equals(node)).distinct().count();
+  /** The names of the other members. */
+  List<String> others() {
+    return members.get().names().stream().filter(name -> !name.equals(node)).distinct().toList();
   }
 
   /**

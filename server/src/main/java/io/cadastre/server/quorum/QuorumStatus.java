@@ -32,7 +32,7 @@ public final class QuorumStatus {
   /** Its storage was restored, recovered or formatted by itself. */
   private static final String OTHER_CLUSTER = "other cluster";
 
-  private static final long PATIENCE_MILLIS = 1_000;
+  static final long PATIENCE_MILLIS = 1_000;
   static final long AWAY_MILLIS = 10_000;
   private static final long FEW_ENTRIES = 1_000;
   private static final int ALL_PERCENT = 100;

@@ -99,7 +99,7 @@ public final class TimeRepair {
               ErrorCode.UNSUPPORTED,
               "Setting cluster time back needs format level "
                   + FormatVersion.TIME_REPAIRS
-                  + ". Upgrade all masters, and leave cadastre.master.journal.format.raise on")
+                  + ". Upgrade all masters, and run `cadastre quorum finalize-upgrade`")
           .with("format level", level);
     }
   }

@@ -10,6 +10,8 @@ import io.cadastre.core.api.proto.CheckStateRequest;
 import io.cadastre.core.api.proto.CheckStateResult;
 import io.cadastre.core.api.proto.CheckpointRequest;
 import io.cadastre.core.api.proto.CheckpointResult;
+import io.cadastre.core.api.proto.FinalizeUpgradeRequest;
+import io.cadastre.core.api.proto.FinalizeUpgradeResult;
 import io.cadastre.core.api.proto.GetBackupRequest;
 import io.cadastre.core.api.proto.NextChange;
 import io.cadastre.core.api.proto.NextChangeRequest;
@@ -36,6 +38,7 @@ import io.cadastre.server.backup.MissingChanges;
 import io.cadastre.server.backup.Repositories;
 import io.cadastre.server.call.AuditLog;
 import io.cadastre.server.call.CallerResolver;
+import io.cadastre.server.quorum.FormatRaiser;
 import io.cadastre.server.quorum.MemberChanges;
 import io.cadastre.server.quorum.NodeStatus;
 import io.cadastre.server.quorum.StateChecks;
@@ -65,6 +68,7 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
   private final StateChecks checks;
   private final MemberChanges changes;
   private final TimeRepair time;
+  private final FormatRaiser raiser;
   private final MemberBackup backup;
   private final Executor slow;
   private final CallerResolver callers;
@@ -81,6 +85,7 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
       StateChecks checks,
       MemberChanges changes,
       TimeRepair time,
+      FormatRaiser raiser,
       MemberBackup backup,
       Executor slow,
       CallerResolver callers,
@@ -91,6 +96,7 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
     this.checks = checks;
     this.changes = changes;
     this.time = time;
+    this.raiser = raiser;
     this.backup = backup;
     this.slow = slow;
     this.callers = callers;
@@ -128,6 +134,7 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
         .clearFetchProblem()
         .clearProblems()
         .clearWallMillis()
+        .clearUptimeMillis()
         .clearFormatLevel()
         .clearLeaderPreference()
         .clearRaftId()
@@ -143,9 +150,17 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
     tell(
         () ->
             request.getAskMembers()
-                ? status.askedQuorum()
+                ? askedQuorum()
                 : CompletableFuture.completedFuture(status.quorum()),
         observer);
+  }
+
+  private CompletableFuture<QuorumInfo> askedQuorum() {
+    return status
+        .askedQuorum()
+        .thenCombine(
+            raiser.status(Math.toIntExact(journal.engine().formatLevel())),
+            (quorum, upgrade) -> quorum.toBuilder().setUpgrade(upgrade).build());
   }
 
   /** Sends the result of a call, or its error as a status, whether it throws or fails later. */
@@ -300,6 +315,17 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
         "preview=" + request.getPreview(),
         () -> time.run(request),
         error -> RepairTimeResult.newBuilder().setError(ErrorInfos.toProto(error)).build());
+  }
+
+  @Override
+  public void finalizeUpgrade(
+      FinalizeUpgradeRequest request, StreamObserver<FinalizeUpgradeResult> observer) {
+    run(
+        observer,
+        "finalize_upgrade",
+        "",
+        () -> FinalizeUpgradeResult.newBuilder().setLevel(raiser.finalizeUpgrade()).build(),
+        error -> FinalizeUpgradeResult.newBuilder().setError(ErrorInfos.toProto(error)).build());
   }
 
   /** Less than the time that the caller waits, so that it hears the answer. */

@@ -58,7 +58,10 @@ final class Rights {
         DiagnosticsServiceGrpc.getReadBundleFileMethod());
     put(Right.OPERATOR, TopServiceGrpc.getGetTopMethod());
     put(Right.CALLER, TopServiceGrpc.getCancelCallMethod());
-    put(Right.SUPERUSER, AdminServiceGrpc.getChangeMembersMethod());
+    put(
+        Right.SUPERUSER,
+        AdminServiceGrpc.getChangeMembersMethod(),
+        AdminServiceGrpc.getFinalizeUpgradeMethod());
     // The leader has another master make a backup; wherever it says.
     put(Right.MASTER, AdminServiceGrpc.getStartBackupMethod());
     put(

@@ -68,10 +68,10 @@ class FormatRaiseTest {
   }
 
   @Test
-  void theLevelIsRaisedOnceEveryMemberReadsTheNewOne() {
+  void levelsUpTo13AreRaisedOnceEveryMemberReadsThem() {
     InProcessMaster master = start(Map.of());
     try {
-      await().until(() -> level(master) == FormatVersion.LEVEL);
+      await().until(() -> level(master) == 13);
     } finally {
       master.kill();
     }
@@ -107,8 +107,10 @@ class FormatRaiseTest {
   private static int common(String node, String cluster, Supplier<Membership> members) {
     return new MemberFormats(
             new MemberInfos(node, cluster, members, new Dialer(Optional.empty())),
-            FormatVersion.LEVEL)
-        .common();
+            FormatVersion.LEVEL,
+            () -> 0)
+        .support()
+        .level();
   }
 
   private static Supplier<Membership> members(String text) {

@@ -28,6 +28,7 @@ import io.cadastre.server.http.Health;
 import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.ufs.spi.UnderFileSystems;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,14 +70,15 @@ public final class InProcessMaster {
     return start(settings, fatal, bug.parts().withFormatLevel(formatLevel));
   }
 
-  /** As above, with its Raft log in memory. */
+  /** As above, with its Raft log in memory. An upgrade reaches the new level without a delay. */
   public static InProcessMaster start(
       Map<String, String> settings,
       FatalHandler fatal,
       PlantedBug bug,
       InMemoryGroup log,
       int formatLevel) {
-    MasterParts parts = bug.parts().withJournals(new InMemoryJournals(log));
+    MasterParts parts =
+        bug.parts().withJournals(new InMemoryJournals(log)).withFormatDelay(Duration.ZERO);
     return start(settings, fatal, parts.withFormatLevel(formatLevel));
   }
 

@@ -106,8 +106,10 @@ class RollingUpgradeTest {
       rolled = roll.run(this::upgrade);
     } while (rolled.err().contains("nothing was restarted") && cluster.halted().isEmpty());
 
-    assertThat(rolled.succeeds().out()).contains("All masters were restarted");
+    assertThat(rolled.succeeds().out())
+        .contains("All masters were restarted", "can still return to release");
     assertThat(restarted).containsExactlyInAnyOrder("m1", "m2", "m3");
+    await().until(() -> shell.run("quorum", "finalize-upgrade", "--yes").exit() == 0);
     for (int member = 0; member < MasterCluster.SIZE; member++) {
       int each = member;
       await().until(() -> level(each) == FormatVersion.LEVEL);

@@ -265,7 +265,9 @@ class TimeRepairTest {
             MetadataException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
 
     master.withFormatLevel(FormatVersion.LEVEL).restart();
-    await().until(() -> master.raft().engine().formatLevel() == FormatVersion.LEVEL);
+    assertThatThrownBy(() -> client.admin().previewTimeRepair())
+        .hasMessageContaining("cadastre quorum finalize-upgrade");
+    client.admin().finalizeUpgrade();
     repair();
     client.createDirectory("/d");
   }

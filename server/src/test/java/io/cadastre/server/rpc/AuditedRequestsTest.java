@@ -83,7 +83,17 @@ class AuditedRequestsTest {
                 null,
                 null,
                 new AdminGrpcService(
-                    null, null, new NoQuorum(), null, null, null, this::run, null, audit, "m1"),
+                    null,
+                    null,
+                    new NoQuorum(),
+                    null,
+                    null,
+                    null,
+                    null,
+                    this::run,
+                    null,
+                    audit,
+                    "m1"),
                 new ReplicaGrpcService(null, this::run),
                 List.of()),
             new Authenticator(

@@ -9,16 +9,27 @@ import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.journal.record.EntryCodec;
 import io.cadastre.journal.record.proto.ArchivedEntry;
 import io.cadastre.journal.record.proto.JournalEntry;
-import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.journal.record.proto.JournalRecord.KindCase;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.LongSupplier;
 
 /** Dates the changes that a restored state lacks, from the leader's log. Stateless. */
 public final class MissingChanges {
   private static final long MAX_READ_BYTES = 1 << 20;
   private static final long UNCHANGED = Long.MAX_VALUE;
+
+  /** What an idle cluster also writes, such as the confirmation of the backup itself. */
+  private static final Set<KindCase> UPKEEP =
+      Set.of(
+          KindCase.CHECK_STATE,
+          KindCase.STATE_VERDICT,
+          KindCase.EXPIRE_OPERATIONS,
+          KindCase.RESERVE_INODE_IDS,
+          KindCase.TRIM_CHANGES,
+          KindCase.TRIM_FEED);
 
   private MissingChanges() {}
 
@@ -52,7 +63,7 @@ public final class MissingChanges {
         }
         if (entry.getOperationsList().stream()
             .flatMap(operation -> operation.getRecordsList().stream())
-            .anyMatch(MissingChanges::isChange)) {
+            .anyMatch(record -> !UPKEEP.contains(record.getKindCase()))) {
           return millis;
         }
       }
@@ -61,19 +72,5 @@ public final class MissingChanges {
       throw new MetadataException(
           ErrorCode.UNAVAILABLE, "The leader cannot read its log: " + IoErrors.text(e), e);
     }
-  }
-
-  /** An idle cluster also writes records, such as the confirmation of the backup itself. */
-  private static boolean isChange(JournalRecord record) {
-    return switch (record.getKindCase()) {
-      case CHECK_STATE,
-              STATE_VERDICT,
-              EXPIRE_OPERATIONS,
-              RESERVE_INODE_IDS,
-              TRIM_CHANGES,
-              TRIM_FEED ->
-          false;
-      default -> true;
-    };
   }
 }

@@ -54,11 +54,11 @@ check_examples() {
   local unit python
   unit=$(mktemp -d)
   # The program is not installed here.
-  cp examples/systemd/*.service "$unit"
+  cp examples/systemd/* "$unit"
   sed -i 's:/opt/cadastre/bin/cadastre:/bin/true:' "$unit"/*
   if has_tool systemd; then systemd-analyze verify "$unit"/*; fi
   rm -r "$unit"
-  if python=$(python_with yaml); then "$python" scripts/strict-yaml examples/kubernetes/*.yaml; fi
+  if python=$(python_with yaml); then "$python" scripts/strict-yaml examples/{kubernetes,backup-copy}/*.yaml; fi
   if has_tool helm; then scripts/test-chart; fi
   if has_tool prometheus; then
     promtool check config --syntax-only examples/monitoring/prometheus*.yml

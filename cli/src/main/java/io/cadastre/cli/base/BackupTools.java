@@ -2,12 +2,14 @@ package io.cadastre.cli.base;
 
 import io.cadastre.core.json.Json;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.core.repository.ObjectLock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -23,12 +25,14 @@ public interface BackupTools {
    * @param uri of a store, or a directory of this machine
    * @param options of the store, as of a mount
    * @param plugins where the kinds of store are installed
+   * @param asOfMillis hides the files that were written later
    */
-  record Place(String uri, Map<String, String> options, Path plugins) {
+  record Place(String uri, Map<String, String> options, Path plugins, OptionalLong asOfMillis) {
     /** As a command names it. */
     public List<String> words() {
       List<String> words = new ArrayList<>(List.of(uri));
       options.forEach((name, value) -> words.addAll(List.of("--option", name + "=" + value)));
+      asOfMillis.ifPresent(millis -> words.addAll(List.of("--as-of", Json.utc(millis))));
       return words;
     }
   }
@@ -120,6 +124,20 @@ public interface BackupTools {
 
   /** Looks for backups that are older than this, and for what nobody needs then. */
   Prune prune(Place repository, Duration keep);
+
+  /** The options of `journal copy`. */
+  record CopySettings(
+      Duration keep, Optional<Duration> lock, ObjectLock.Mode lockMode, boolean verifies) {}
+
+  /**
+   * The result of a copy.
+   *
+   * @param recoveryPoints the latest time that the copy can restore, by cluster id
+   */
+  record Copied(Report report, Map<String, Long> recoveryPoints, ExitCodes exit) {}
+
+  /** Brings a second repository up to date. */
+  Copied copy(Place source, Place copy, CopySettings settings, Consumer<String> progress);
 
   /** Moments that can be restored, for people: from when to when. */
   List<String> recoveryWindows(Place repository);

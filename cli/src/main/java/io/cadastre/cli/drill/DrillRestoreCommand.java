@@ -10,7 +10,7 @@ import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.cli.base.JournalTools;
 import io.cadastre.cli.format.SizeText;
 import io.cadastre.cli.format.TimeText;
-import io.cadastre.cli.journal.RepositoryPlace;
+import io.cadastre.cli.journal.RepositoryView;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.core.error.IoErrors;
 import io.cadastre.core.error.MetadataException;
@@ -47,7 +47,7 @@ final class DrillRestoreCommand extends CliCommand {
           "Backup repository: a directory or a store URI. Default: cadastre.master.backup.repository in the configuration file, or else of the leader.")
   private String repository;
 
-  @Mixin private RepositoryPlace place;
+  @Mixin private RepositoryView place;
 
   @Option(
       names = "--backup",

@@ -31,7 +31,7 @@ final class JournalBackupsCommand extends CliCommand {
               + " cadastre.master.backup.repository in the configuration file.")
   private String repository;
 
-  @Mixin private RepositoryPlace place;
+  @Mixin private RepositoryView place;
 
   @Override
   protected ExitCodes run() {

@@ -12,6 +12,7 @@ import picocli.CommandLine.Command;
   JournalFormatCommand.class,
   JournalBackupCommand.class,
   JournalBackupsCommand.class,
+  JournalCopyCommand.class,
   JournalHistoryCommand.class,
   JournalRestoreCommand.class,
   JournalUndoCommand.class,

@@ -36,7 +36,7 @@ final class JournalHistoryCommand extends CliCommand {
               + " Default: cadastre.master.backup.repository in the configuration file.")
   private String repository;
 
-  @Mixin private RepositoryPlace place;
+  @Mixin private RepositoryView place;
 
   @Option(
       names = "--since",

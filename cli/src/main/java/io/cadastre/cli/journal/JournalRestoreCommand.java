@@ -80,7 +80,7 @@ final class JournalRestoreCommand extends CliCommand {
               + " Default: cadastre.master.backup.repository in the configuration file.")
   private String repository;
 
-  @Mixin private RepositoryPlace place;
+  @Mixin private RepositoryView place;
 
   @Option(
       names = "--backup",

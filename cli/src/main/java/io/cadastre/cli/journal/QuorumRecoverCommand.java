@@ -31,7 +31,7 @@ public final class QuorumRecoverCommand extends CliCommand {
               + " backup repository: a directory or a store URI.")
   private String repository;
 
-  @Mixin private RepositoryPlace place;
+  @Mixin private RepositoryView place;
 
   @Option(
       names = "--skip-entry",

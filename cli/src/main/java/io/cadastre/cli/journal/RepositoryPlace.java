@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
@@ -30,7 +31,7 @@ import picocli.CommandLine.Option;
  * options. Without any: where the masters of this configuration file keep their backups, or those
  * of the local cluster that commands go to.
  */
-public final class RepositoryPlace {
+public sealed class RepositoryPlace permits RepositoryView {
   private static final String FILE = "file:";
   private static final String MISSING =
       "Missing backup repository. Pass a directory or a store URI, or set"
@@ -66,17 +67,38 @@ public final class RepositoryPlace {
     }
     all.putAll(options);
     BareNumbers.storeOptionWarnings(options).forEach(context.output()::warn);
-    String uri = isStore(given) ? given : directory(given).toString();
-    if (!isStore(given) && !all.isEmpty()) {
-      throw CliFailure.usage(
-          "--option applies only to store URIs, and " + given + " is a directory");
-    }
     return new BackupTools.Place(
-        uri,
-        all,
-        configuration
-            .map(settings -> settings.get(ConfigKeys.UFS_PLUGINS_DIR))
-            .orElseGet(ConfigKeys.UFS_PLUGINS_DIR::defaultValue));
+        uri(given, "--option", all), all, plugins(configuration), asOfMillis(context));
+  }
+
+  OptionalLong asOfMillis(CliContext context) {
+    return OptionalLong.empty();
+  }
+
+  /** The destination of a copy, which never gets the options of the masters' repository. */
+  static BackupTools.Place ofCopy(CliContext context, String text, Map<String, String> options) {
+    BareNumbers.storeOptionWarnings(options).forEach(context.output()::warn);
+    String uri = uri(text, "--to-option", options);
+    if (!isStore(uri) && !Files.isDirectory(Path.of(uri))) {
+      throw CliFailure.usage("--to: there is no directory " + uri + "; mount or create it");
+    }
+    Path plugins = plugins(isStore(uri) ? configuration(context) : Optional.empty());
+    return new BackupTools.Place(uri, options, plugins, OptionalLong.empty());
+  }
+
+  private static String uri(String text, String option, Map<String, String> options) {
+    String uri = isStore(text) ? text : directory(text).toString();
+    if (!isStore(text) && !options.isEmpty()) {
+      throw CliFailure.usage(
+          option + " applies only to store URIs, and " + text + " is a directory");
+    }
+    return uri;
+  }
+
+  private static Path plugins(Optional<Configuration> configuration) {
+    return configuration
+        .map(settings -> settings.get(ConfigKeys.UFS_PLUGINS_DIR))
+        .orElseGet(ConfigKeys.UFS_PLUGINS_DIR::defaultValue);
   }
 
   /** As above, but the last default is the leader's repository, whose options the masters have. */
@@ -162,7 +184,7 @@ public final class RepositoryPlace {
       throw CliFailure.usage(
           "The cluster's repository " + place.uri() + " needs credentials. Pass" + secrets);
     }
-    return new BackupTools.Place(place.uri(), all, place.plugins());
+    return new BackupTools.Place(place.uri(), all, place.plugins(), place.asOfMillis());
   }
 
   private static boolean isSecret(String value) {

@@ -17,6 +17,7 @@ import io.cadastre.journal.backup.Backup;
 import io.cadastre.journal.backup.BackupOrder;
 import io.cadastre.journal.backup.BackupWriter;
 import io.cadastre.journal.backup.DirectoryFiles;
+import io.cadastre.journal.backup.EarlierFiles;
 import io.cadastre.journal.backup.LogFile;
 import io.cadastre.journal.backup.LogRun;
 import io.cadastre.journal.backup.Manifest;
@@ -52,10 +53,22 @@ final class RepositoryTools implements BackupTools {
           + " not checked. Make sure that this folder belongs to its latest epoch.";
 
   static RepositoryFiles open(Place place) {
-    return place.uri().contains("://")
-        ? StoreRepository.open(
-            StorePlugins.installed(place.plugins()), place.uri(), place.options(), DEADLINE)
-        : new DirectoryFiles(Path.of(place.uri()));
+    RepositoryFiles files =
+        place.uri().contains("://")
+            ? StoreRepository.open(
+                StorePlugins.installed(place.plugins()), place.uri(), place.options(), DEADLINE)
+            : new DirectoryFiles(Path.of(place.uri()));
+    return place.asOfMillis().isPresent()
+        ? new EarlierFiles(files, place.asOfMillis().getAsLong())
+        : files;
+  }
+
+  @Override
+  public Copied copy(Place source, Place copy, CopySettings settings, Consumer<String> progress) {
+    try (RepositoryFiles from = open(source);
+        RepositoryFiles to = open(copy)) {
+      return CopyTools.copy(from, to, settings, new ProgressText(progress));
+    }
   }
 
   @Override
@@ -362,7 +375,10 @@ final class RepositoryTools implements BackupTools {
       return files.list(groupId).isEmpty()
           ? place
           : new Place(
-              place.uri().replaceFirst("/*$", "/" + groupId), place.options(), place.plugins());
+              place.uri().replaceFirst("/*$", "/" + groupId),
+              place.options(),
+              place.plugins(),
+              place.asOfMillis());
     } catch (IOException e) {
       throw new MetadataException(
           ErrorCode.UNAVAILABLE, "The repository cannot be read: " + IoErrors.text(e), e);
@@ -427,7 +443,9 @@ final class RepositoryTools implements BackupTools {
     if (!Repository.isFolder(uri.substring(slash + 1)) || uri.startsWith("://", slash - 2)) {
       return Optional.of(List.of());
     }
-    Place around = new Place(uri.substring(0, slash + 1), place.options(), place.plugins());
+    Place around =
+        new Place(
+            uri.substring(0, slash + 1), place.options(), place.plugins(), place.asOfMillis());
     try (RepositoryFiles files = open(around)) {
       return Optional.of(new Repository(files).summaries());
     } catch (MetadataException e) {

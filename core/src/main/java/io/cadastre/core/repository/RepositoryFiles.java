@@ -1,5 +1,7 @@
 package io.cadastre.core.repository;
 
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.MetadataException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -51,6 +53,39 @@ public interface RepositoryFiles extends AutoCloseable {
 
   /** Deletes a file if it exists, or an empty directory in a store that has directories. */
   void delete(String file) throws IOException;
+
+  /**
+   * As {@link #list}, without the files that were written after this time. A store that keeps
+   * versions also lists deleted and replaced files.
+   */
+  default List<Entry> listAsOf(String directory, long millis) throws IOException {
+    return list(directory).stream()
+        .filter(entry -> entry.isDirectory() || entry.modifiedMillis() <= millis)
+        .toList();
+  }
+
+  /** Reads a file that {@link #listAsOf} shows, and fails as {@link #read} does. */
+  default byte[] readAsOf(String file, long millis) throws IOException {
+    return read(file);
+  }
+
+  /** As {@link #create}, and locks the file in the same step. Fails as {@link #lock} does. */
+  default boolean createLocked(String file, byte[] content, ObjectLock lock) throws IOException {
+    throw noLocks();
+  }
+
+  /**
+   * Locks a file, and never weakens its present lock.
+   *
+   * @throws MetadataException UNSUPPORTED if the store has no locks
+   */
+  default void lock(String file, ObjectLock lock) throws IOException {
+    throw noLocks();
+  }
+
+  private MetadataException noLocks() {
+    return new MetadataException(ErrorCode.UNSUPPORTED, ObjectLock.unsupportedIn(place("")));
+  }
 
   /** Returns a file's location, for messages. */
   String place(String file);

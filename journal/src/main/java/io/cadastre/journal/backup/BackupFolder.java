@@ -57,7 +57,7 @@ final class BackupFolder {
         .toList();
   }
 
-  private static Optional<RepositoryFiles.Entry> manifestFile(
+  static Optional<RepositoryFiles.Entry> manifestFile(
       RepositoryFiles files, String folder, String id) throws IOException {
     return files.list(Backup.directory(folder, id)).stream()
         .filter(BackupFolder::isManifest)
@@ -130,7 +130,7 @@ final class BackupFolder {
     return manifestFile(files, folder, id).flatMap(file -> read(files, folder, id, file));
   }
 
-  private static Optional<Backup> read(
+  static Optional<Backup> read(
       RepositoryFiles files, String folder, String id, RepositoryFiles.Entry file) {
     String path = Backup.directory(folder, id) + "/" + file.name();
     String owner = folder.isEmpty() ? "" : folder.substring(0, folder.length() - 1);

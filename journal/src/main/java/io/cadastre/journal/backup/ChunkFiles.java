@@ -5,6 +5,7 @@ import io.cadastre.journal.snapshot.Workers;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
@@ -76,15 +77,19 @@ final class ChunkFiles {
 
   /** The size of a file, by a listing of its directory; empty if the file is missing. */
   static OptionalLong size(RepositoryFiles files, String file) throws IOException {
+    return entry(files, file).stream().mapToLong(RepositoryFiles.Entry::bytes).findFirst();
+  }
+
+  static Optional<RepositoryFiles.Entry> entry(RepositoryFiles files, String file)
+      throws IOException {
     int slash = file.lastIndexOf('/');
     return files.list(file.substring(0, slash)).stream()
         .filter(entry -> entry.name().equals(file.substring(slash + 1)))
-        .mapToLong(RepositoryFiles.Entry::bytes)
         .findFirst();
   }
 
   /** Sends a request for each path, several at a time. */
-  static void inParallel(List<String> paths, Workers.Task<String> request) throws IOException {
+  static <T> void inParallel(List<T> paths, Workers.Task<T> request) throws IOException {
     try {
       Workers.forEach("repository", Math.max(1, Math.min(REQUESTS, paths.size())), paths, request);
     } catch (InterruptedException e) {

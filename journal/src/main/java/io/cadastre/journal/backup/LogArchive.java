@@ -74,14 +74,14 @@ public final class LogArchive {
     return hours().stream().map(LogFile::era).distinct().toList();
   }
 
-  private List<String> hours() throws IOException {
+  List<String> hours() throws IOException {
     return files.list(folder + Repository.LOG).stream()
         .filter(entry -> entry.isDirectory() && LogFile.isHour(entry.name()))
         .map(RepositoryFiles.Entry::name)
         .toList();
   }
 
-  private List<LogFile> hour(String name) throws IOException {
+  List<LogFile> hour(String name) throws IOException {
     return files.list(folder + Repository.LOG + "/" + name).stream()
         .map(entry -> LogFile.of(entry.name(), LogFile.era(name)))
         .flatMap(Optional::stream)
@@ -178,18 +178,7 @@ public final class LogArchive {
       if (!Sha256.of(packed).equals(file.digest())) {
         throw new IOException("its SHA-256 does not match its name");
       }
-      CodedInputStream in = CodedInputStream.newInstance(ChunkCodec.unpack(packed));
-      long next = file.first();
-      while (!in.isAtEnd()) {
-        ArchivedEntry entry = ArchivedEntry.parseFrom(in.readByteArray());
-        if (entry.getIndex() != next++) {
-          throw new IOException("it contains entry " + entry.getIndex() + " out of sequence");
-        }
-        sink.entry(entry);
-      }
-      if (next != file.last() + 1) {
-        throw new IOException("it ends before entry " + file.last());
-      }
+      parse(file, packed, sink);
     } catch (IOException e) {
       throw new MetadataException(
               ErrorCode.CORRUPT,
@@ -203,6 +192,22 @@ public final class LogArchive {
                   + file.last(),
               e)
           .with("file", files.place(path));
+    }
+  }
+
+  /** Fails unless the content has exactly the entries that the name of the file says. */
+  static void parse(LogFile file, byte[] packed, Sink sink) throws IOException {
+    CodedInputStream in = CodedInputStream.newInstance(ChunkCodec.unpack(packed));
+    long next = file.first();
+    while (!in.isAtEnd()) {
+      ArchivedEntry entry = ArchivedEntry.parseFrom(in.readByteArray());
+      if (entry.getIndex() != next++) {
+        throw new IOException("it contains entry " + entry.getIndex() + " out of sequence");
+      }
+      sink.entry(entry);
+    }
+    if (next != file.last() + 1) {
+      throw new IOException("it ends before entry " + file.last());
     }
   }
 

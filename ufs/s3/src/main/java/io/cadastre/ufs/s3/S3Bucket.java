@@ -217,7 +217,7 @@ public final class S3Bucket implements ObjectStore, AutoCloseable {
   }
 
   /** Sends a request that covers several keys, so "not found" refers to the bucket. */
-  private <T> T read(
+  <T> T read(
       String action,
       String key,
       StoreDeadline deadline,
@@ -320,6 +320,13 @@ public final class S3Bucket implements ObjectStore, AutoCloseable {
    * @throws UfsException ABSENT if the key or the bucket does not exist; otherwise as {@link #send}
    */
   public byte[] get(String key, int most, StoreDeadline deadline) {
+    return get(key, null, most, deadline);
+  }
+
+  /**
+   * @param version null for the current one
+   */
+  byte[] get(String key, String version, int most, StoreDeadline deadline) {
     return send(
         "read",
         key,
@@ -327,7 +334,12 @@ public final class S3Bucket implements ObjectStore, AutoCloseable {
         deadline,
         limits ->
             client.getObject(
-                request -> request.bucket(name()).key(key).overrideConfiguration(limits),
+                request ->
+                    request
+                        .bucket(name())
+                        .key(key)
+                        .versionId(version)
+                        .overrideConfiguration(limits),
                 (answer, body) -> firstBytes(body, most + 1)));
   }
 

@@ -1,12 +1,17 @@
 package io.cadastre.ufs.s3;
 
+import io.cadastre.core.repository.ObjectLock;
 import io.cadastre.ufs.objects.ObjectLookup;
 import io.cadastre.ufs.spi.FilesOfStore;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
+import io.cadastre.ufs.spi.UfsPath;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 
 /**
@@ -16,6 +21,8 @@ import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
  */
 final class S3Files extends FilesOfStore {
   private final S3Bucket bucket;
+  private final ObjectLocks locks;
+  private final ObjectVersions versions;
 
   /**
    * @param store of this bucket
@@ -23,6 +30,8 @@ final class S3Files extends FilesOfStore {
   S3Files(S3UnderFileSystem store, S3Bucket bucket) {
     super(store);
     this.bucket = bucket;
+    this.locks = new ObjectLocks(bucket);
+    this.versions = new ObjectVersions(bucket);
   }
 
   @Override
@@ -40,14 +49,61 @@ final class S3Files extends FilesOfStore {
   }
 
   @Override
+  public List<Entry> listAsOf(String directory, long millis, StoreDeadline deadline) {
+    return versioned(() -> versions.list(UfsPath.check(directory), millis, deadline))
+        .orElseGet(() -> super.listAsOf(directory, millis, deadline));
+  }
+
+  @Override
+  public byte[] readAsOf(String file, long millis, int maxBytes, StoreDeadline deadline) {
+    String key = bucket.keyOf(UfsPath.check(file));
+    String version = versioned(() -> versions.find(key, millis, deadline)).orElse(null);
+    byte[] bytes = bucket.get(key, version, maxBytes, deadline);
+    if (bytes.length > maxBytes) {
+      throw tooLong(file, maxBytes);
+    }
+    return bytes;
+  }
+
+  /** Empty if the store does not implement versions. */
+  private static <T> Optional<T> versioned(Supplier<T> request) {
+    try {
+      return Optional.ofNullable(request.get());
+    } catch (UfsException e) {
+      if (e.kind() == Kind.UNSUPPORTED) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  @Override
+  public void lock(String file, ObjectLock lock, StoreDeadline deadline) {
+    locks.extend(bucket.keyOf(UfsPath.check(file)), lock, deadline);
+  }
+
+  @Override
+  public boolean createLocked(
+      String file, byte[] content, ObjectLock lock, StoreDeadline deadline) {
+    return put(UfsPath.check(file), content, locks.headers(lock, deadline), deadline);
+  }
+
+  @Override
   protected boolean make(String file, byte[] content, StoreDeadline deadline) {
+    return put(file, content, Map.of(), deadline);
+  }
+
+  private boolean put(
+      String file, byte[] content, Map<String, String> headers, StoreDeadline deadline) {
     String key = bucket.keyOf(file);
     if (!bucket.options().conditionsHold() && head(key, deadline).isPresent()) {
       return false;
     }
     RequestStamp stamp = RequestStamp.next();
+    Map<String, String> stamped = new HashMap<>(headers);
+    stamped.put(RequestStamp.HEADER, stamp.value());
     try {
-      bucket.create(key, content, Map.of(RequestStamp.HEADER, stamp.value()), deadline);
+      bucket.create(key, content, stamped, deadline);
       return true;
     } catch (UfsException e) {
       if (!S3Errors.isDisputed(e) && !S3Errors.isTaken(e)) {

@@ -1,6 +1,9 @@
 package io.cadastre.ufs.decorate;
 
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountOption;
+import io.cadastre.core.repository.ObjectLock;
 import io.cadastre.core.repository.RepositoryFiles;
 import io.cadastre.ufs.spi.SecretOptions;
 import io.cadastre.ufs.spi.StoreDeadline;
@@ -67,7 +70,16 @@ public final class StoreRepository implements RepositoryFiles {
 
   @Override
   public List<Entry> list(String directory) throws IOException {
-    return ask(directory, () -> files.list(directory, deadline())).stream()
+    return entries(ask(directory, () -> files.list(directory, deadline())));
+  }
+
+  @Override
+  public List<Entry> listAsOf(String directory, long millis) throws IOException {
+    return entries(ask(directory, () -> files.listAsOf(directory, millis, deadline())));
+  }
+
+  private static List<Entry> entries(List<UfsFiles.Entry> listed) {
+    return listed.stream()
         .map(
             entry ->
                 new Entry(entry.name(), entry.isDirectory(), entry.bytes(), entry.modifiedMillis()))
@@ -82,6 +94,38 @@ public final class StoreRepository implements RepositoryFiles {
   @Override
   public boolean create(String file, byte[] content) throws IOException {
     return ask(file, () -> files.create(file, content, deadline()));
+  }
+
+  @Override
+  public byte[] readAsOf(String file, long millis) throws IOException {
+    return ask(file, () -> files.readAsOf(file, millis, MAX_BYTES, deadline()));
+  }
+
+  @Override
+  public boolean createLocked(String file, byte[] content, ObjectLock lock) throws IOException {
+    return locking(file, () -> files.createLocked(file, content, lock, deadline()));
+  }
+
+  @Override
+  public void lock(String file, ObjectLock lock) throws IOException {
+    locking(
+        file,
+        () -> {
+          files.lock(file, lock, deadline());
+          return true;
+        });
+  }
+
+  private boolean locking(String file, Supplier<Boolean> request) throws IOException {
+    try {
+      return ask(file, request);
+    } catch (IOException e) {
+      if (e.getCause() instanceof UfsException cause
+          && cause.kind() == UfsException.Kind.UNSUPPORTED) {
+        throw new MetadataException(ErrorCode.UNSUPPORTED, e.getMessage(), e);
+      }
+      throw e;
+    }
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.cadastre.ufs.decorate;
 
+import io.cadastre.core.repository.ObjectLock;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsFiles;
 import java.util.List;
@@ -34,6 +35,32 @@ abstract class WrappedFiles implements UfsFiles {
   @Override
   public boolean create(String file, byte[] content, StoreDeadline deadline) {
     return request(() -> files.create(file, content, deadline), deadline);
+  }
+
+  @Override
+  public List<Entry> listAsOf(String directory, long millis, StoreDeadline deadline) {
+    return request(() -> files.listAsOf(directory, millis, deadline), deadline);
+  }
+
+  @Override
+  public byte[] readAsOf(String file, long millis, int maxBytes, StoreDeadline deadline) {
+    return request(() -> files.readAsOf(file, millis, maxBytes, deadline), deadline);
+  }
+
+  @Override
+  public boolean createLocked(
+      String file, byte[] content, ObjectLock lock, StoreDeadline deadline) {
+    return request(() -> files.createLocked(file, content, lock, deadline), deadline);
+  }
+
+  @Override
+  public void lock(String file, ObjectLock lock, StoreDeadline deadline) {
+    request(
+        () -> {
+          files.lock(file, lock, deadline);
+          return true;
+        },
+        deadline);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.cadastre.ufs.spi;
 
+import io.cadastre.core.repository.ObjectLock;
 import java.util.List;
 
 /**
@@ -69,6 +70,45 @@ public interface UfsFiles extends AutoCloseable {
    * @throws UfsException DENIED, REFUSED, UNSUPPORTED, UNAVAILABLE, UNKNOWN
    */
   void delete(String file, StoreDeadline deadline);
+
+  /**
+   * As {@link #list}, without the files that were written after this time. A store that keeps
+   * versions lists the last version of each file up to that time, even if the file was deleted.
+   */
+  default List<Entry> listAsOf(String directory, long millis, StoreDeadline deadline) {
+    return list(directory, deadline).stream()
+        .filter(entry -> entry.isDirectory() || entry.modifiedMillis() <= millis)
+        .toList();
+  }
+
+  /** Reads a file that {@link #listAsOf} shows, and fails as {@link #read} does. */
+  default byte[] readAsOf(String file, long millis, int maxBytes, StoreDeadline deadline) {
+    return read(file, maxBytes, deadline);
+  }
+
+  /**
+   * As {@link #create}, and locks a new file in the same step.
+   *
+   * @throws UfsException also UNSUPPORTED if the store has no locks
+   */
+  default boolean createLocked(
+      String file, byte[] content, ObjectLock lock, StoreDeadline deadline) {
+    throw noLocks();
+  }
+
+  /**
+   * Locks a file, and never weakens its present lock.
+   *
+   * @throws UfsException UNSUPPORTED if the store has no locks; ABSENT, DENIED, REFUSED,
+   *     UNAVAILABLE, UNKNOWN
+   */
+  default void lock(String file, ObjectLock lock, StoreDeadline deadline) {
+    throw noLocks();
+  }
+
+  private UfsException noLocks() {
+    return new UfsException(UfsException.Kind.UNSUPPORTED, ObjectLock.unsupportedIn(uriOf("")));
+  }
 
   /** Frees threads and connections. Idempotent. Running calls may fail with UNAVAILABLE. */
   @Override

@@ -99,6 +99,22 @@ public abstract class AbstractUfsFilesTest {
   }
 
   @Test
+  void aListingAsOfATimeOmitsLaterFiles() {
+    files.create("a/b", bytes("content"), soon());
+    long written = files.list("a", soon()).get(0).modifiedMillis();
+    // Some listings round to seconds.
+    long after = written + 1_000;
+    assertThat(files.listAsOf("a", written - 1_000, soon())).isEmpty();
+    assertThat(files.listAsOf("", after, soon()))
+        .extracting(UfsFiles.Entry::name)
+        .containsExactly("a");
+    assertThat(files.listAsOf("a", after, soon()))
+        .extracting(UfsFiles.Entry::name)
+        .containsExactly("b");
+    assertThat(files.readAsOf("a/b", after, MAX_BYTES, soon())).isEqualTo(bytes("content"));
+  }
+
+  @Test
   void aFileIsReadAsItWasMade() {
     assertThat(create("f", "some bytes")).isTrue();
     assertThat(create("empty", "")).isTrue();

@@ -1,0 +1,154 @@
+package io.cadastre.journal.backup;
+
+import io.cadastre.core.repository.RepositoryFiles;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The backups in one folder of a copy, with their retention and age. An intruder at the source can
+ * forge every date and index in a manifest. So both depend on a file's <i>arrival</i>, which is its
+ * modification time in the copy's store. For one thread.
+ */
+final class CopiedFolder {
+  /** A backup's summary, and its manifest file in the copy. */
+  record Arrival(Backup backup, RepositoryFiles.Entry manifest) {
+    long millis() {
+      return manifest.modifiedMillis();
+    }
+
+    private boolean canReplaceOthers() {
+      return backup.isWhole() && !BackupOrder.isDatedAhead(backup.id(), millis());
+    }
+  }
+
+  private static final Comparator<Arrival> BY_ARRIVAL =
+      Comparator.comparingLong(Arrival::millis)
+          .thenComparing(arrival -> arrival.backup().id(), BackupOrder.IDS);
+
+  private final RepositoryFiles files;
+  private final String name;
+  private final Map<String, Arrival> arrivals = new TreeMap<>();
+  private FileSet chunks;
+
+  /** Lists the folder, and checks that each backup has its chunks. */
+  CopiedFolder(RepositoryFiles files, String name) throws IOException {
+    this.files = files;
+    this.name = name;
+    for (Backup backup : repository().summaries()) {
+      backup.requireReadable();
+      add(backup);
+    }
+  }
+
+  /** With a slash at the end. */
+  String name() {
+    return name;
+  }
+
+  private Repository repository() {
+    return new Repository(files, name.substring(0, name.length() - 1));
+  }
+
+  /** Records a backup whose manifest is in the copy. */
+  void add(Backup backup) throws IOException {
+    BackupFolder.manifestFile(files, name, backup.id())
+        .ifPresent(file -> arrivals.put(backup.id(), new Arrival(backup.summary(), file)));
+  }
+
+  Optional<Arrival> find(String id) {
+    return Optional.ofNullable(arrivals.get(id));
+  }
+
+  List<Backup> backups() {
+    return arrivals.values().stream().map(Arrival::backup).toList();
+  }
+
+  /** The chunks with their sizes. The caller adds those that it writes. */
+  FileSet chunks() throws IOException {
+    if (chunks == null) {
+      FileSet listed = new FileSet();
+      for (int format = 1; format <= Manifest.FORMAT; format++) {
+        ChunkFiles.addAll(files, name, format, listed);
+      }
+      chunks = listed;
+    }
+    return chunks;
+  }
+
+  /** The Raft index from which the backups need the log. */
+  long logStart() {
+    return backups().stream()
+        .filter(Backup::isWhole)
+        .mapToLong(backup -> backup.manifest().source().raftIndex())
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+
+  /**
+   * Deletes a backup once {@link Pruning#LEAST_KEPT} later ones have been here for the whole
+   * period. So nothing that arrives today can cause a deletion of the latest backups within that
+   * period.
+   *
+   * @return the ids of the deleted backups
+   */
+  List<String> prune(Duration keep, long nowMillis, Progress progress) {
+    List<Arrival> latestFirst =
+        arrivals.values().stream()
+            .filter(arrival -> arrival.millis() > 0)
+            .sorted(BY_ARRIVAL.reversed())
+            .toList();
+    // The clocks of this host and of the store must both say that the period has passed.
+    long now = latestFirst.isEmpty() ? 0 : Math.min(nowMillis, latestFirst.get(0).millis());
+    List<Backup> expired = new ArrayList<>();
+    int replacements = 0;
+    for (Arrival arrival : latestFirst) {
+      if (replacements >= Pruning.LEAST_KEPT && arrival.backup().state() != Backup.State.NEWER) {
+        expired.add(0, arrival.backup());
+      } else if (arrival.millis() <= now - keep.toMillis() && arrival.canReplaceOthers()) {
+        replacements++;
+      }
+    }
+    if (!expired.isEmpty()) {
+      new Pruning(expired, List.of(), List.of(), 0).run(repository());
+      expired.forEach(backup -> arrivals.remove(backup.id()));
+      Duration keepAll = Duration.ofMillis(Long.MAX_VALUE);
+      Pruning.of(repository(), keepAll, now).run(repository(), progress);
+    }
+    return expired.stream().map(Backup::id).toList();
+  }
+
+  /** The latest restorable time, by cluster id. No file proves a time after its own arrival. */
+  Map<String, Long> recoveryPoints() throws IOException {
+    Map<String, Long> points = new TreeMap<>();
+    List<Arrival> whole = arrivals.values().stream().filter(it -> it.backup().isWhole()).toList();
+    for (Arrival arrival : whole) {
+      long created = arrival.backup().manifest().createdMillis();
+      points.merge(arrival.backup().clusterId(), Math.min(created, arrival.millis()), Math::max);
+    }
+    if (!whole.isEmpty()) {
+      Backup latest = Collections.max(whole, BY_ARRIVAL).backup();
+      points.merge(latest.clusterId(), logEndMillis(latest.manifest().source()), Math::max);
+    }
+    return points;
+  }
+
+  private long logEndMillis(Manifest.Source backup) throws IOException {
+    List<LogFile> log = new LogArchive(files, name).files(backup.clusterMillis());
+    LogRun run = LogRun.of(log, backup.raftIndex());
+    for (LogFile file : log) {
+      if (file.last() == run.end() && file.millis() == run.millis()) {
+        return ChunkFiles.entry(files, name + file.path())
+            .map(entry -> Math.min(file.millis(), entry.modifiedMillis()))
+            .orElse(0L);
+      }
+    }
+    return 0;
+  }
+}

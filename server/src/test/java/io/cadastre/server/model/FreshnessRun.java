@@ -197,6 +197,9 @@ final class FreshnessRun implements Run {
     }
     Mount readMost = dice.from(store.mounts);
     boolean hasPolicies = dice.chance(35);
+    if (store.mounts.size() == 1 && dice.chance(50)) {
+      publish(store, reader, readMost);
+    }
     if (store.hasSteps && dice.chance(40)) {
       preload(store, reader, readMost, dice.below(2));
       LongRename.draw(world, store, readMost, dice)
@@ -218,6 +221,23 @@ final class FreshnessRun implements Run {
       inner.filter(InnerMount::isMounted).ifPresent(mounted -> unmountAtRest(mounted, reader));
       store.mounts.forEach(mount -> readAtRest(reader, mount));
       world.checkHalted();
+    }
+  }
+
+  /** Moves a directory that nobody has listed into a loaded subtree, as a job's commit does. */
+  private void publish(SharedStore store, MountReader reader, Mount mount) {
+    for (String source : TablePaths.subtree("")) {
+      if (!source.isEmpty() && store.value(source).isDirectory()) {
+        for (String destination : store.freePlacesFor(source)) {
+          String table = UfsPath.parent(destination);
+          if (!UfsPath.isPrefix(table, source)) {
+            reader.read(mount, Request.LIST_RECURSIVE, table, -1);
+            writer(store, () -> {}).rename(mount, source, destination);
+            reader.read(mount, Request.LIST_RECURSIVE, table, -1);
+            return;
+          }
+        }
+      }
     }
   }
 

@@ -38,12 +38,12 @@
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
 
     <ratis.version>3.3.0</ratis.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <!-- Take only a version whose protoc plugin executable is on Maven Central too. -->
-    <grpc.version>1.85.1</grpc.version>
+    <grpc.version>1.86.0</grpc.version>
     <protobuf.version>4.36.2</protobuf.version>
     <!-- The version that gRPC depends on, so that users of the client get no further jar. -->
-    <gson.version>2.14.0</gson.version>
+    <gson.version>2.15.0</gson.version>
     <!-- For the HTTP port. gRPC and Ratis bring copies under other package names. -->
     <netty.version>4.2.22.Final</netty.version>
     <caffeine.version>3.3.1</caffeine.version>
@@ -63,7 +63,9 @@
     <clojure.version>1.12.7</clojure.version>
     <test.check.version>1.1.3</test.check.version>
     <awssdk.version>2.59.7</awssdk.version>
-    <azure.version>1.3.8</azure.version>
+    <azure.version>1.3.10</azure.version>
+    <!-- The newest patch of the line that the Azure libraries use. -->
+    <jackson.version>2.18.13</jackson.version>
 
     <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>

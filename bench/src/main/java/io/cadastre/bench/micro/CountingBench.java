@@ -49,7 +49,8 @@ public class CountingBench {
       new ServedReads(
           new LocalCounts(
               "m1", "group", new Window(Duration.ofHours(1)), new Metrics(), TimeSource.system()),
-          null);
+          null,
+          mount -> 1_000);
 
   @Benchmark
   public void stat() {

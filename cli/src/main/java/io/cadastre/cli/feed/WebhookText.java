@@ -29,6 +29,8 @@ public final class WebhookText {
         mc admin service restart --json ALIAS && sleep 5
         mc ready ALIAS
         mc event add ALIAS/%3$s arn:minio:sqs::%2$s:webhook --ignore-existing --event put,delete%4$s
+        # Removes the target that release 0.3.0 printed, if it has the same URL:
+        mc admin config get ALIAS notify_webhook:%6$s 2>&1 | grep -qF "endpoint=%1$s " && mc event remove ALIAS/%3$s arn:minio:sqs::%6$s:webhook --event put,delete%4$s && mc admin config reset ALIAS notify_webhook:%6$s && mc admin service restart --json ALIAS && sleep 5; mc ready ALIAS
       For Ceph, where RGW is the gateway's URL (test it first: version 16.2.15 then aborts on DeleteObjects).
       An older release refuses the events of multisite sync or lifecycle rules, so the loop shows an error and omits them:
         topic=$(aws --endpoint-url "$RGW" sns create-topic --name %2$s --query TopicArn --output text \\
@@ -38,10 +40,14 @@ public final class WebhookText {
             "{\\"TopicConfigurations\\":[{\\"Id\\":\\"%2$s\\",\\"TopicArn\\":\\"$topic\\",\\"Events\\":[\\"s3:ObjectCreated:*\\",\\"s3:ObjectRemoved:*\\"$more]}]}" &&
             echo "Subscribed to creations and removals$more" && break
         done
+        # If release 0.3.0 set up this webhook, remove its topic %6$s as the manual says under "Remove a webhook".
       Then run: cadastre fs check-mount %5$s\
       """;
 
-  /** The filter is the whole container, because a rename is reported only under its new name. */
+  /**
+   * The filter is the whole container, because a rename is reported only under its new name. By
+   * default, a subscription gets only BlobCreated and BlobDeleted.
+   */
   private static final String AZURE_TEXT =
       """
       Make Event Grid send the container's events to %1$s
@@ -49,6 +55,8 @@ public final class WebhookText {
       Set SECRET to the mount's secret first.
         az eventgrid event-subscription create --name %2$s --endpoint "%1$s?secret=$SECRET" \\
           --source-resource-id "$(az storage account show --name %3$s --query id --output tsv)" \\
+          --included-event-types Microsoft.Storage.BlobCreated Microsoft.Storage.BlobDeleted Microsoft.Storage.BlobRenamed \\
+            Microsoft.Storage.DirectoryCreated Microsoft.Storage.DirectoryDeleted Microsoft.Storage.DirectoryRenamed \\
           --subject-begins-with %4$s --max-events-per-batch 100
       Without a hierarchical namespace, a write through the dfs endpoint sends no event, so also set a sync interval.
       Then run: cadastre fs check-mount %5$s\
@@ -116,7 +124,8 @@ public final class WebhookText {
         name(clusterId, mount),
         store[0],
         prefix,
-        ShellWords.quote(mount.getPath()));
+        ShellWords.quote(mount.getPath()),
+        "cadastre" + mount.getMountId());
   }
 
   /**

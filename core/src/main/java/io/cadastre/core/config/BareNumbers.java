@@ -14,6 +14,9 @@ import java.util.regex.Pattern;
 public final class BareNumbers {
   private static final Pattern POSITIVE = Pattern.compile("0*[1-9][0-9]{0,17}");
 
+  private static final Pattern STORE_DURATION =
+      Pattern.compile("(?!(dfs|hadoop|ipc)\\.).+\\.(timeout|interval)");
+
   /** The usual timeout of one request. */
   public static final Duration USUAL_TIMEOUT = Duration.ofSeconds(10);
 
@@ -39,7 +42,7 @@ public final class BareNumbers {
   public static List<String> storeOptionWarnings(Map<String, String> options) {
     return new TreeMap<>(options)
         .entrySet().stream()
-            .filter(option -> option.getKey().matches("(s3|hdfs)\\..*(timeout|interval)"))
+            .filter(option -> STORE_DURATION.matcher(option.getKey()).matches())
             .flatMap(it -> durationWarning(it.getValue(), it.getKey(), USUAL_TIMEOUT).stream())
             .toList();
   }

@@ -148,6 +148,12 @@ public final class FormatVersion {
   private static final NavigableMap<Integer, String> RELEASES =
       new TreeMap<>(Map.of(6, "0.1.0", 10, "0.2.0", 12, "0.3.0", 13, "0.4.0", 14, "0.5.0"));
 
+  /** From this level on, a file's row can identify its contents apart from its fingerprint. */
+  public static final int CONTENT_IDS = 14;
+
+  /** From this level on, an event source records where its unfinished writes are in the log. */
+  public static final int UNFINISHED_WRITES = 14;
+
   private FormatVersion() {}
 
   /** The oldest release that supports a level up to {@link #LEVEL}. */

@@ -2,12 +2,13 @@ package io.cadastre.server.balance;
 
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.journal.apply.AppliedView;
+import java.util.function.ToIntFunction;
 
 /**
  * Credits a bucket's mount with the requests that every bare client sends for a change: those that
  * write, and the HEAD before a copy. Clients report their other lookups themselves. Thread-safe.
  */
-public record BareChanges(LocalCounts counts) {
+public record BareChanges(LocalCounts counts, ToIntFunction<MountPoint> pageEntries) {
   public void createDirectory(MountPoint mount) {
     credit(mount, 1);
   }
@@ -19,7 +20,8 @@ public record BareChanges(LocalCounts counts) {
 
   /** The listing that shows a directory, and then a listing and a delete for each page. */
   public void deleteTree(AppliedView view, MountPoint mount, long directoryId) {
-    credit(mount, 1 + 2 * ServedReads.pages(mount, files(view, directoryId)));
+    credit(
+        mount, 1 + 2 * ServedReads.pages(files(view, directoryId), pageEntries.applyAsInt(mount)));
   }
 
   public void renameFile(MountPoint mount) {

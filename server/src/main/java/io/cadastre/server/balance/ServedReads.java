@@ -13,17 +13,13 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToIntFunction;
 
 /**
  * Counts the reads that this master serves, and estimates the requests that a good client of the
  * bare store would have sent for each. Reads outside mounts are ignored. Thread-safe.
  */
 public final class ServedReads {
-  /** The page size of both S3 and a NameNode. */
-  private static final int PAGE_ENTRIES = 1_000;
-
-  private static final int AZURE_PAGE_ENTRIES = 5_000;
-
   /** How often a bare client is assumed to poll a directory instead of watching it. */
   private static final Duration POLL_PERIOD = Duration.ofMinutes(1);
 
@@ -31,6 +27,7 @@ public final class ServedReads {
 
   private final LocalCounts counts;
   private final SyncRules rules;
+  private final ToIntFunction<MountPoint> pageEntries;
 
   /** When each watched directory last counted as a listing, in nanoseconds. */
   private final Cache<NamespacePath, Long> polled =
@@ -42,7 +39,8 @@ public final class ServedReads {
     }
   }
 
-  public ServedReads(LocalCounts counts, SyncRules rules) {
+  public ServedReads(LocalCounts counts, SyncRules rules, ToIntFunction<MountPoint> pageEntries) {
+    this.pageEntries = pageEntries;
     this.counts = counts;
     this.rules = rules;
   }
@@ -94,7 +92,8 @@ public final class ServedReads {
                 .listing(
                     mount.isBucket()
                         ? pages(mount, size.files())
-                        : Math.max(1, size.directories() + size.files() / pageEntries(mount))));
+                        : Math.max(
+                            1, size.directories() + size.files() / pageEntries.applyAsInt(mount))));
   }
 
   /** Includes the mounts below; zero while the cluster has no totals. */
@@ -125,11 +124,11 @@ public final class ServedReads {
     }
   }
 
-  static long pages(MountPoint mount, long entries) {
-    return Math.max(1, (entries + pageEntries(mount) - 1) / pageEntries(mount));
+  private long pages(MountPoint mount, long entries) {
+    return pages(entries, pageEntries.applyAsInt(mount));
   }
 
-  private static int pageEntries(MountPoint mount) {
-    return mount.isAzure() ? AZURE_PAGE_ENTRIES : PAGE_ENTRIES;
+  static long pages(long entries, int pageEntries) {
+    return Math.max(1, (entries + pageEntries - 1) / pageEntries);
   }
 }

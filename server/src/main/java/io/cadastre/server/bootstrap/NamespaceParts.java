@@ -48,7 +48,9 @@ record NamespaceParts(
             configuration.get(ConfigKeys.LIST_VIEW_LIFE),
             TimeSource.system(),
             metrics);
-    ServedReads counted = new ServedReads(balances.own(), syncs.sync().freshness(null).rules());
+    ServedReads counted =
+        new ServedReads(
+            balances.own(), syncs.sync().freshness(null).rules(), ufs.mounted()::pageEntries);
     ListService listings =
         new ListService(
             configuration.get(ConfigKeys.MASTER_NAME),

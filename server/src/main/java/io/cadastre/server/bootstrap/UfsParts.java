@@ -61,7 +61,7 @@ record UfsParts(
     return new UfsParts(
         mounted,
         new StoreExecutor(executors.stores, threadsPerMount, QUEUE),
-        new StoreChangePlanner(mounted, new BareChanges(counts)),
+        new StoreChangePlanner(mounted, new BareChanges(counts, mounted::pageEntries)),
         new IntentJournal(executors.timer, failpoints),
         deadline,
         storage.spillDirectory());

@@ -61,6 +61,18 @@ public final class SubdirectoryIndex {
     }
   }
 
+  /** The names that were reported last. */
+  public synchronized List<String> newest(long parentId, int limit) {
+    Key any = new Key(parentId, "");
+    return byParent
+        .subSet(new Report(0, any), true, new Report(Long.MAX_VALUE, any), true)
+        .descendingSet()
+        .stream()
+        .limit(limit)
+        .map(report -> report.key().name())
+        .toList();
+  }
+
   public synchronized int size() {
     return reports.size();
   }

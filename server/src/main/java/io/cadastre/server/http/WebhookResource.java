@@ -110,16 +110,17 @@ record WebhookResource(ApiCalls calls) {
   }
 
   /**
-   * MinIO sends a bearer token. Ceph and Event Grid send no header, so their URL has the secret.
+   * MinIO sends a bearer token. Ceph and Event Grid have the secret in their URL, and a bearer
+   * token from Event Grid is one of Entra ID.
    */
   private static String secret(Request request) {
-    String header = request.header("Authorization");
-    if (header != null && header.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
-      return header.substring(BEARER.length()).strip();
-    }
     if (request.query().startsWith(QUERY)) {
       return Arguments.decoded(
           request.query().substring(QUERY.length()).replace("+", "%2B"), "secret");
+    }
+    String header = request.header("Authorization");
+    if (header != null && header.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
+      return header.substring(BEARER.length()).strip();
     }
     throw new MetadataException(
         ErrorCode.UNAUTHENTICATED,

@@ -8,6 +8,7 @@ import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.FormatVersion;
+import io.cadastre.ufs.spi.UfsStatus;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -69,11 +70,57 @@ public record ContentVersions(MountedFileSystems stores) {
             .build();
   }
 
+  /**
+   * The body with which a sync updates a row. If only metadata has changed, it keeps the version.
+   *
+   * @param merged the row's body with the store's status
+   */
+  public InodeBody updated(
+      AppliedView view, NamespacePath path, byte[] row, InodeBody merged, UfsStatus status) {
+    if (status.contentId().isEmpty() || view.formatLevel() < FormatVersion.CONTENT_VERSIONS) {
+      return merged;
+    }
+    InodeBody known = InodeRow.body(row);
+    InodeBody.Builder body = withContentId(view, merged, status).toBuilder().clearContentVersion();
+    return hasSameContents(known, status)
+        ? body.setContentVersion(of(view, path, known, InodeRow.mtimeMillis(row))).build()
+        : body.build();
+  }
+
+  /** In a row without a content id, the fingerprint decides, unless the file is an empty marker. */
+  private static boolean hasSameContents(InodeBody known, UfsStatus status) {
+    return NameStates.describesStore(known)
+        && known.getSize() == status.size()
+        && (known.getContentId() == 0
+            ? status.size() > 0
+                && !status.fingerprint().isEmpty()
+                && known.getFingerprint().equals(status.fingerprint())
+            : known.getContentId() == contentId(status));
+  }
+
+  /** Whether the content ids prove that a file was replaced. */
+  public static boolean isReplaced(InodeBody known, UfsStatus status) {
+    return known.getContentId() != 0
+        && !status.contentId().isEmpty()
+        && known.getContentId() != contentId(status);
+  }
+
+  /** Records the store's content id, if it has one. */
+  public static InodeBody withContentId(AppliedView view, InodeBody body, UfsStatus status) {
+    return status.contentId().isEmpty() || view.formatLevel() < FormatVersion.CONTENT_IDS
+        ? body
+        : body.toBuilder().setContentId(contentId(status)).build();
+  }
+
+  private static long contentId(UfsStatus status) {
+    return digest(status.contentId()).asReadOnlyByteBuffer().getLong();
+  }
+
   /** Sets the fingerprint that a store reports. A stored version ends with its fingerprint. */
   public static InodeBody.Builder setFingerprint(InodeBody.Builder body, String fingerprint) {
     return body.getFingerprint().equals(fingerprint)
         ? body
-        : body.clearContentVersion().setFingerprint(fingerprint);
+        : body.clearContentVersion().clearContentId().setFingerprint(fingerprint);
   }
 
   private static ByteString digest(String identity) {

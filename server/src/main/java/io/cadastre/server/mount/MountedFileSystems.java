@@ -1,5 +1,7 @@
 package io.cadastre.server.mount;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountOption;
@@ -21,9 +23,9 @@ import io.cadastre.ufs.spi.RequestCause;
 import io.cadastre.ufs.spi.SecretOptions;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StoreEvents;
-import io.cadastre.ufs.spi.StoreKind;
 import io.cadastre.ufs.spi.StorePlace;
 import io.cadastre.ufs.spi.StoreRequests;
+import io.cadastre.ufs.spi.StoreTraits;
 import io.cadastre.ufs.spi.UfsLocation;
 import io.cadastre.ufs.spi.UfsSettings;
 import io.cadastre.ufs.spi.UnderFileSystem;
@@ -89,6 +91,8 @@ public final class MountedFileSystems implements AutoCloseable {
       LongSupplier failures) {}
 
   private final UnderFileSystems registry;
+  private final Cache<String, StoreTraits> traits =
+      Caffeine.newBuilder().maximumSize(1_000).executor(Runnable::run).build();
   private final Set<String> secretOptions;
   private final Settings settings;
   private final AtomicLong sortBytes = new AtomicLong();
@@ -427,9 +431,18 @@ public final class MountedFileSystems implements AutoCloseable {
     return registry.canonical(uri);
   }
 
-  /** See {@link UnderFileSystems#kind}. */
-  public StoreKind kind(String uri) {
-    return registry.kind(uri);
+  /** See {@link UnderFileSystems#traits}. Opens no store, so any master may call it. */
+  public StoreTraits traits(String uri) {
+    return traits.get(uri, registry::traits);
+  }
+
+  /** The page size of a mount's store, for statistics. A missing plug-in fails no read. */
+  public int pageEntries(MountPoint mount) {
+    try {
+      return traits(mount.storeUri()).pageEntries();
+    } catch (MetadataException e) {
+      return StoreTraits.USUAL_PAGE_ENTRIES;
+    }
   }
 
   /** See {@link UnderFileSystems#contentOf}. Opens no store, so any master may call it. */

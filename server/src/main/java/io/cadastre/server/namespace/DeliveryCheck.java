@@ -32,7 +32,7 @@ final class DeliveryCheck {
   private static final long MARGIN_MILLIS = 1_000;
 
   private static final String REMEDY =
-      "Point the store's notifications at the webhook; see 'Events from MinIO and Ceph' or 'Events from Azure' in the manual";
+      "Point the store's notifications at the webhook; see 'Store events' in the manual";
 
   private static final String UNTESTED =
       "This check has written nothing, so write a file directly to the store, and check again";

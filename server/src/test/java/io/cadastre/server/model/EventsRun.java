@@ -7,16 +7,21 @@ import io.cadastre.client.LoadOptions;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MountOptions;
 import io.cadastre.client.ReadOptions;
+import io.cadastre.core.api.proto.MountEntry;
 import io.cadastre.core.config.ReadFrom;
 import io.cadastre.server.bootstrap.PlantedBug;
 import io.cadastre.server.model.Invariants.Invariant;
 import io.cadastre.server.quorum.WarningCode;
 import io.cadastre.server.simulation.scheduler.Scheduler;
 import io.cadastre.ufs.spi.StoreEvents.Scope;
+import io.cadastre.ufs.spi.StoreKind;
+import io.cadastre.ufs.spi.StoreTraits;
+import io.cadastre.ufs.spi.StoreTraits.SilentChange;
 import io.cadastre.ufs.testing.MemoryStore;
 import io.cadastre.ufs.testing.MemoryUnderFileSystemFactory;
 import io.cadastre.ufs.testing.StoreOperation;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -24,15 +29,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Verifies store events with the default settings. For as many seconds as the run has operations,
- * events are late and come in bursts, and must raise no alarm. Then the mount is idle, its events
- * stop, some of them return, and all of them return.
+ * Verifies store events with the default settings, but more frequent audits. With an odd seed, the
+ * store also has the changes that Azure does not report. For as many seconds as the run has
+ * operations, events are late and come in bursts, and must raise no alarm. Then the mount is idle,
+ * its events stop, some of them return, and all of them return.
  */
 final class EventsRun implements Run {
   private static final String NAME = "verified";
@@ -43,13 +50,12 @@ final class EventsRun implements Run {
   private static final int NOTICE_SECONDS = 300;
 
   /** Longer than the 4 minutes without evidence after which a source recovers. */
-  private static final int LOSSY_MINUTES = 5;
-
-  /** A read finds a lost change within about a minute, and it is evidence 2 minutes later. */
-  private static final int EVIDENCE_MINUTES = 3;
+  private static final int LOSSY_MINUTES = 8;
 
   /** An event that the store sends at a virtual time. */
   private record Event(long nanos, String key, Scope scope) {}
+
+  private record Deleted(String key, long mtimeMillis) {}
 
   private final World world;
   private final Dice dice;
@@ -58,6 +64,8 @@ final class EventsRun implements Run {
   private final MetadataClient reader;
   private final Queue<Event> late = new PriorityQueue<>(Comparator.comparingLong(Event::nanos));
   private final List<String> keys = new ArrayList<>();
+  private final boolean hasSilentChanges;
+  private final Queue<Deleted> deleted = new ArrayDeque<>();
   private int written;
 
   EventsRun(Scheduler scheduler, long seed, int operations, Path directory) {
@@ -65,11 +73,18 @@ final class EventsRun implements Run {
     this.healthySeconds = operations;
     Map<String, String> settings =
         Map.of(
-            "cadastre.user.file.metadata.load.type", "ONCE",
-            "cadastre.master.metadata.sync.invalidated.rate", "50",
-            "cadastre.master.metadata.sync.mark.delay", "1s",
-            "cadastre.master.raft.election.timeout.min", "4s",
-            "cadastre.master.raft.election.timeout.max", "8s");
+            "cadastre.user.file.metadata.load.type",
+            "ONCE",
+            "cadastre.master.metadata.sync.invalidated.rate",
+            "50",
+            "cadastre.master.metadata.sync.mark.delay",
+            "1s",
+            "cadastre.master.raft.election.timeout.min",
+            "4s",
+            "cadastre.master.ufs.events.compare.interval",
+            (operations / 2 + 1_000) + "s",
+            "cadastre.master.raft.election.timeout.max",
+            "8s");
     this.world =
         new World(
             scheduler,
@@ -81,10 +96,17 @@ final class EventsRun implements Run {
             SimulatedCluster.Clocks.EXACT);
     this.store =
         MemoryStore.named(NAME)
-            .clock(() -> scheduler.now() / 1_000_000)
+            .clock(System::currentTimeMillis)
             .setFlat(true)
             .setDirectories(false)
             .setOwnership(false);
+    this.hasSilentChanges = seed % 2 == 1;
+    store.setTraits(
+        new StoreTraits(
+            StoreKind.OBJECT_STORE,
+            1_000,
+            Set.of(),
+            hasSilentChanges ? Set.of(SilentChange.values()) : Set.of()));
     this.reader = world.client.withReadFrom(dice.oneOf(ReadFrom.values()));
   }
 
@@ -120,8 +142,12 @@ final class EventsRun implements Run {
   }
 
   private void healthy() {
-    for (int second = 0; second < healthySeconds; second += 5) {
+    long end = world.scheduler.now() + TimeUnit.SECONDS.toNanos(healthySeconds);
+    while (world.scheduler.now() < end) {
       IntStream.range(0, dice.chance(5) ? 60 : dice.below(3)).forEach(i -> change());
+      if (dice.chance(20)) {
+        changeOtherwise();
+      }
       // Such a read finds changes before their events.
       names(
           partition(),
@@ -129,6 +155,7 @@ final class EventsRun implements Run {
       pass(5);
       require(!isWarned(), "late events have raised an alarm");
     }
+    require(mounted().getEvents().getGaps() == 1, "the mount of a healthy source was listed again");
   }
 
   private String partition() {
@@ -143,6 +170,7 @@ final class EventsRun implements Run {
             : partition() + dice.oneOf("/f", "/f", "/new/f") + written;
     written++;
     if (exists && dice.chance(30)) {
+      deleted.add(new Deleted(key, store.peek(key).mtimeMillis()));
       store.remove(key);
       report(key, Scope.REMOVED);
     } else if (exists && dice.chance(30)) {
@@ -156,6 +184,72 @@ final class EventsRun implements Run {
       store.write(key, written);
       keys.add(key);
       report(key, Scope.ENTRY);
+    }
+  }
+
+  /** The changes of {@code docs/stores/changes.md} other than writes and deletes. */
+  private void changeOtherwise() {
+    String key = partition() + "/f" + written++;
+    String old = partition() + "/first";
+    switch (dice.below(5)) {
+      case 0 -> {
+        // New metadata, a page, or an append.
+        store.write(old, store.peek(old).size() + dice.below(2));
+        reportUnlessSilent(old, Scope.ENTRY);
+      }
+      case 1 -> undelete();
+      case 2 -> renameOrDropDirectory();
+      case 3 -> upload(key);
+      // A transition has an event, and changes nothing.
+      default -> report(old, Scope.REMOVED);
+    }
+  }
+
+  private void undelete() {
+    Deleted file = deleted.peek();
+    // A store's times cannot order changes within one second.
+    if (file != null && late.stream().noneMatch(event -> event.key().equals(file.key()))) {
+      deleted.remove();
+      store.clock(() -> file.mtimeMillis() - 1_000).write(file.key(), 1);
+      store.clock(System::currentTimeMillis);
+      reportUnlessSilent(file.key(), Scope.REMOVED);
+    }
+  }
+
+  private void renameOrDropDirectory() {
+    String from = "table/staged";
+    String to = "table/published";
+    if (store.exists(to)) {
+      store.remove(to);
+      report(to, Scope.SUBTREE);
+    } else if (store.exists(from)) {
+      store.move(from, to);
+      Stream.of(from, to).forEach(directory -> report(directory, Scope.SUBTREE));
+    } else {
+      store.write(from + "/part", written);
+      report(from + "/part", Scope.ENTRY);
+    }
+  }
+
+  /** The end of an upload is visible within about its duration, even without an event. */
+  private void upload(String key) {
+    if (hasSilentChanges) {
+      int seconds = 1 + dice.below(10);
+      store.write(key, 0);
+      store.events().changed(key, Scope.STARTED);
+      pass(seconds);
+      store.write(key, 1);
+      await(
+          "an unclosed upload has its size",
+          seconds + 10,
+          () -> reader.getStatus(MOUNT + "/" + key).value().getSize() == 1);
+    }
+  }
+
+  private void reportUnlessSilent(String key, Scope scope) {
+    world.history.note("updated or undeleted " + key);
+    if (!hasSilentChanges) {
+      report(key, scope);
     }
   }
 
@@ -201,16 +295,11 @@ final class EventsRun implements Run {
     return unread;
   }
 
-  /**
-   * A source that delivers some events and loses others must not recover. Its events begin when the
-   * losses are evidence, because the leader cannot tell them from late events before.
-   */
+  /** A source that delivers some events and loses others must not recover. */
   private void lossy() {
-    for (int minute = 0; minute < EVIDENCE_MINUTES + LOSSY_MINUTES; minute++) {
+    for (int minute = 0; minute < LOSSY_MINUTES; minute++) {
       store.write("table/p0/lost" + minute, 1);
-      if (minute >= EVIDENCE_MINUTES) {
-        writeWithEvent();
-      }
+      writeWithEvent();
       for (int second = 0; second < 60; second += 10) {
         names("table/p0", ReadOptions.DEFAULT);
         pass(10);
@@ -258,7 +347,7 @@ final class EventsRun implements Run {
     for (int i = 0; i < seconds; i++) {
       while (!late.isEmpty() && late.element().nanos() <= world.scheduler.now()) {
         Event event = late.remove();
-        store.events().changed(event.key(), event.scope(), true);
+        store.events().changed(event.key(), event.scope(), event.scope() != Scope.SUBTREE);
       }
       world.scheduler.sleep(TimeUnit.SECONDS.toNanos(1));
     }
@@ -274,12 +363,14 @@ final class EventsRun implements Run {
   }
 
   private String state() {
+    return mounted().getEvents().getState();
+  }
+
+  private MountEntry mounted() {
     return world.client.listMounts().value().getMountsList().stream()
         .filter(mount -> mount.getPath().equals(MOUNT))
         .findFirst()
-        .orElseThrow()
-        .getEvents()
-        .getState();
+        .orElseThrow();
   }
 
   private boolean isWarned() {

@@ -116,7 +116,7 @@ class ListStreamTest {
             new PathResolver(new DirectoryCache(10)),
             views,
             master::view,
-            new ServedReads(null, null),
+            new ServedReads(null, null, null),
             2_000);
     opening.complete(
         lists

@@ -37,6 +37,7 @@ class SpanDigestsTest {
             new UfsStatus("n", Kind.FILE, 1, 2, "o", "g", 9, "f", ""),
             new UfsStatus("n", Kind.FILE, 1, 2, "o", "g", 3, "x", ""),
             new UfsStatus("n", Kind.FILE, 1, 2, "o", "g", 3, "f", "x"),
+            new UfsStatus("n", Kind.FILE, 1, 2, "o", "g", 3, "f", "", Acl.NONE, "x"),
             FILE.withAcl(Acl.unreadable("x")));
     assertThat(others).hasSize(UfsStatus.class.getRecordComponents().length);
     UfsStatus shifted = new UfsStatus("n", Kind.FILE, 1, 2, "og", "", 3, "f", "");

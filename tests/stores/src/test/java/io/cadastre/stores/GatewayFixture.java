@@ -59,9 +59,16 @@ final class GatewayFixture implements AutoCloseable {
   /** The master and the gateway reach the store with these mount options. */
   GatewayFixture(Path directory, BucketFixture store, Map<String, String> options)
       throws IOException {
+    this(directory, store, options, TestMaster.in(directory.resolve("master")));
+  }
+
+  /** Starts this master. */
+  GatewayFixture(
+      Path directory, BucketFixture store, Map<String, String> options, TestMaster configured)
+      throws IOException {
     bucket = URI.create(store.uri()).getHost();
     master =
-        TestMaster.in(directory.resolve("master"))
+        configured
             .with("cadastre.security.authentication", "simple, token")
             .with("cadastre.security.impersonation.rules", "gateway=*")
             .start();

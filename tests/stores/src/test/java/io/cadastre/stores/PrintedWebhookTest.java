@@ -61,10 +61,14 @@ class PrintedWebhookTest {
             .mount("/lake", store.uri(), MountOptions.DEFAULT.withProperties(store.options()));
       }
       String printed = printedCommands(production);
-      run(printed.replace(name(printed), OLD_NAME), FIRST);
-      run(printed, FIRST);
+      String old =
+          printed.replaceAll(".*mc admin config get.*", "").replace(name(printed), OLD_NAME);
+      run(old, FIRST);
       run(printedCommands(staging), FIRST);
-      assertThat(notifications()).hasSize(3);
+      assertThat(notifications()).as("another cluster's old target stays").hasSize(2);
+      run(printed, FIRST);
+      assertThat(notifications()).hasSize(kind == RealS3.MINIO ? 2 : 3);
+      run(old, FIRST);
       run(commands(section("Remove a webhook")), FIRST);
       assertThat(notifications()).hasSize(2).noneMatch(one -> one.matches(".*cadastre3\\b.*"));
       assertEventReaches(production, staging);

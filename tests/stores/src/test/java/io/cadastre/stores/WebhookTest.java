@@ -289,8 +289,10 @@ class WebhookTest {
         .until(
             () ->
                 post("/events/m", NEXT, event).statusCode() == 401
-                    && master.http("/health").contains("STORE_EVENTS_FAILING"));
-    assertThat(master.http("/health")).contains("the store sends a wrong secret");
+                    && master
+                        .http("/health")
+                        .matches(
+                            "(?s)(?=.*STORE_EVENTS_FAILING).*is failing: [^\"]*sends a wrong secret.*"));
     assertThat(names("/m/d")).contains("new");
 
     await()
@@ -298,6 +300,19 @@ class WebhookTest {
             () ->
                 post("/events/m", SECRET, event).statusCode() == 200
                     && !master.http("/health").contains("STORE_EVENTS_FAILING"));
+  }
+
+  @Test
+  void aRefusedNotificationAboutNoChangeOnlyWarnsForAWhile() throws Exception {
+    master.with("cadastre.master.ufs.events.max.delay", "200ms").restart();
+    String event = event("minio:s3", "some/root/d/never-written");
+    await()
+        .until(
+            () ->
+                post("/events/m", NEXT, event).statusCode() == 401
+                    && master.http("/health").contains("wrong secret"));
+    await().until(() -> !master.http("/health").contains("wrong secret"));
+    assertThat(master.http("/health")).doesNotContain("STORE_EVENTS");
   }
 
   @Test

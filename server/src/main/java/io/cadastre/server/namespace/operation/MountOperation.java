@@ -30,7 +30,6 @@ import io.cadastre.server.transaction.PlanContext;
 import io.cadastre.server.transaction.StoreCall;
 import io.cadastre.server.transaction.StoreRead;
 import io.cadastre.ufs.spi.StoreDeadline;
-import io.cadastre.ufs.spi.StoreKind;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.StorePlace;
 import io.cadastre.ufs.spi.UfsException;
@@ -271,9 +270,7 @@ public final class MountOperation implements Operation {
 
   /** The value of {@code PutMount.object_store}. */
   static boolean declaresObjectStore(MountedFileSystems stores, String uri, UnderFileSystem store) {
-    return !MountPoint.isS3(uri)
-        && stores.kind(uri) == StoreKind.OBJECT_STORE
-        && !store.supportsDirectories();
+    return !MountPoint.isS3(uri) && stores.traits(uri).isBucket(store);
   }
 
   /** The store's warnings as a notice. Failing to get them is no reason to refuse a mount. */

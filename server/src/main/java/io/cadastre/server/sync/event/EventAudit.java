@@ -13,20 +13,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the changes that no event has reported: it periodically compares mounts with their stores,
- * and then waits for late events. It changes nothing itself. Used by the thread of one reader.
+ * Periodically compares mounts with their stores, and changes nothing itself. {@link SourceMonitor}
+ * learns of its differences as from any other sync. Used by the thread of one reader.
  */
 final class EventAudit {
   private static final Logger LOG = LoggerFactory.getLogger(EventAudit.class);
-
-  /** Notifications of S3 may take a minute or longer. */
-  private static final long LATE_EVENTS_MILLIS = 120_000;
 
   private final SyncService sync;
   private final long intervalMillis;
   private final List<MountPoint> mounts;
   private final List<Loads.Load> runs = new ArrayList<>();
-  private MissedChanges found;
+  private AuditFindings found;
   private long beganMillis;
   private long endedMillis;
 
@@ -50,7 +47,7 @@ final class EventAudit {
    * @param comparedMillis when the last one ended
    * @return what was missed, if one has ended now
    */
-  Optional<MissedChanges.Result> missed(Leadership leadership, long comparedMillis) {
+  Optional<AuditFindings.Result> missed(Leadership leadership, long comparedMillis) {
     long now = leadership.clock().millis();
     if (runs.isEmpty()) {
       if (intervalMillis > 0 && comparedMillis > 0 && now - comparedMillis >= intervalMillis) {
@@ -64,15 +61,17 @@ final class EventAudit {
     if (!runs.stream().allMatch(run -> run.done().isDone())) {
       return Optional.empty();
     }
-    endedMillis = endedMillis == 0 ? now : endedMillis;
-    if (now - endedMillis < Math.min(LATE_EVENTS_MILLIS, intervalMillis / 4)) {
+    endedMillis = endedMillis == 0 ? leadership.clock().millis() : endedMillis;
+    // The monitor would take the invalidation of a difference for its event.
+    if (mounts.stream()
+        .anyMatch(mount -> sync.unreported(leadership).hasAny(mount.mountId(), endedMillis))) {
       return Optional.empty();
     }
     return Optional.of(end());
   }
 
   private void begin(Leadership leadership, long now) {
-    found = new MissedChanges(leadership, sync);
+    found = new AuditFindings(leadership, sync);
     beganMillis = now;
     endedMillis = 0;
     for (MountPoint mount : mounts) {
@@ -84,13 +83,13 @@ final class EventAudit {
     }
   }
 
-  private MissedChanges.Result end() {
+  private AuditFindings.Result end() {
     for (Loads.Load run : runs) {
       if (run.progress().isBlocked()) {
         LOG.warn("The event audit is incomplete: {}", run.progress().firstFailure());
       }
     }
-    MissedChanges.Result result = found.result();
+    AuditFindings.Result result = found.result();
     LOG.info(
         "The event audit took {} ms and found {} changes that no event had reported{}",
         endedMillis - beganMillis,

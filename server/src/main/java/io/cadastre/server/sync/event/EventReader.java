@@ -16,6 +16,7 @@ import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.mount.NameStates;
 import io.cadastre.server.mount.WebhookSecrets;
 import io.cadastre.server.sync.freshness.Freshness;
+import io.cadastre.server.sync.service.SyncService;
 import io.cadastre.server.transaction.LeaderTask;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.ufs.spi.StoreDeadline;
@@ -54,6 +55,8 @@ final class EventReader implements LeaderTask, AutoCloseable {
   private final long gapPauseMillis;
   private final EventAudit audit;
   private final SourceMonitor monitor;
+  private final RefusedNotifications refused;
+  private final UnfinishedWrites unfinished;
   private final Metrics metrics;
   private final Counter received;
   private final Counter gaps;
@@ -72,21 +75,23 @@ final class EventReader implements LeaderTask, AutoCloseable {
    */
   EventReader(
       MountedFileSystems stores,
-      Freshness freshness,
+      SyncService sync,
+      Leadership leadership,
       StoreEvents events,
       List<MountPoint> mounts,
-      Duration gapPause,
-      EventAudit audit,
-      SourceMonitor monitor,
+      EventSettings settings,
       Metrics metrics) {
     this.stores = stores;
     this.source = events.name();
     this.mounts = mounts;
     use(events);
+    Freshness freshness = sync.freshness(leadership);
     this.places = new MountedPlaces(stores, freshness, mounts);
-    this.gapPauseMillis = gapPause.toMillis();
-    this.audit = audit;
-    this.monitor = monitor;
+    this.gapPauseMillis = settings.gapPause().toMillis();
+    this.audit = new EventAudit(sync, settings.auditInterval(), mounts);
+    this.monitor = new SourceMonitor(sync.unreported(leadership), settings.maxDelay());
+    this.refused = new RefusedNotifications(sync, places, monitor.pauseMillis());
+    this.unfinished = new UnfinishedWrites(freshness, places);
     this.metrics = metrics;
     this.received = metrics.counter(MetricNames.EVENTS_CHANGES, source);
     this.gaps = metrics.counter(MetricNames.EVENTS_GAPS, source);
@@ -111,7 +116,8 @@ final class EventReader implements LeaderTask, AutoCloseable {
       }
       long wait =
           Math.min(
-              Math.min(monitor.pauseMillis(), audit.pauseMillis()),
+              Math.min(
+                  monitor.pauseMillis(), Math.min(audit.pauseMillis(), unfinished.pauseMillis())),
               known.getGapPending() ? Math.min(gapPauseMillis, WAIT_MILLIS) : WAIT_MILLIS);
       StoreEvents.Batch batch = events.next(position, MAX_CHANGES, StoreDeadline.afterMillis(wait));
       events
@@ -149,9 +155,9 @@ final class EventReader implements LeaderTask, AutoCloseable {
     return events.push(notification);
   }
 
-  /** See {@link SourceMonitor#refused}. */
-  void refused(String reason, long nowMillis) {
-    monitor.refused(reason, nowMillis);
+  /** See {@link RefusedNotifications#add}. */
+  void refused(String reason, String notification, long nowMillis) {
+    refused.add(reason, notification, nowMillis);
   }
 
   /** The position up to which earlier leaders have read the events. */
@@ -238,25 +244,19 @@ final class EventReader implements LeaderTask, AutoCloseable {
             .addAllCoveredMountIds(places.covered())
             .setPosition(batch.position())
             .setChanges(known.getChanges() + batch.changes().size())
-            .setWarning(events.warning().or(this::secretsProblem).orElse(""))
             .setClusterMillis(now);
     if (!untaken) {
       next.clearProblem().clearProblemMillis().clearInterrupted();
     }
     if (!changes.isEmpty()) {
-      monitor.delivered(next, now);
+      refused.delivered();
+      next.setDeliveredMillis(now);
     }
+    next.setWarning(
+        events.warning().or(this::secretsProblem).or(() -> refused.warning(now)).orElse(""));
 
     next.setMountedChanges(known.getMountedChanges() + changes.size());
-    Optional<MissedChanges.Result> missed = audit.missed(leadership, known.getComparedMillis());
-    missed.ifPresent(
-        found -> {
-          next.setMissed(known.getMissed() + found.changes().size());
-          if (found.isFailure()) {
-            monitor.fail(next, "the audit has found changes that no event reported", now);
-          }
-          changes.addAll(found.everything() ? places.everything() : found.changes());
-        });
+    Optional<AuditFindings.Result> missed = audit.missed(leadership, known.getComparedMillis());
     if (missed.isPresent() || known.getComparedMillis() == 0) {
       next.setComparedMillis(now);
     }
@@ -267,7 +267,11 @@ final class EventReader implements LeaderTask, AutoCloseable {
               || batch.changes().size() >= MAX_CHANGES
               || events.backlog().orElse(0) > batch.changes().size();
       judged = monitor.update(view, next, changes, isBehind, now);
+      refused.check(leadership, view, events, now);
+      changes.addAll(unfinished.update(view, next, batch.changes(), now));
     }
+    missed.ifPresent(
+        found -> changes.addAll(found.everything() ? places.everything() : found.changes()));
     batch
         .gap()
         .ifPresent(why -> next.setGaps(known.getGaps() + 1).setGapReason(why).setGapPending(true));
@@ -286,6 +290,7 @@ final class EventReader implements LeaderTask, AutoCloseable {
             || known.getSuspectIndex() != next.getSuspectIndex()
             || !EventRows.mountIds(known).equals(EventRows.mountIds(next));
     if (!news && now - known.getClusterMillis() < POSITION_MILLIS) {
+      unfinished.journaled();
       judged.run();
       return true;
     }
@@ -293,6 +298,7 @@ final class EventReader implements LeaderTask, AutoCloseable {
     boolean taken =
         new InvalidationWriter(leadership).journal(List.copyOf(changes), Records.of(row));
     if (taken) {
+      unfinished.journaled();
       judged.run();
       missedChanges.inc(row.getMissed() - known.getMissed());
       gaps.inc(row.getGaps() - known.getGaps());

@@ -18,6 +18,7 @@ import io.cadastre.server.transaction.Leadership;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -73,18 +74,14 @@ public final class EventSamples implements LeaderTask {
               && !mount.inactive()
               && !mount.guarded()
               && !rounds.containsKey(id)) {
-            SamplePicker picker = new SamplePicker(view, sync.freshness(leadership), mount, random);
-            rounds.put(
-                id,
+            int budget = read.containsKey(id) ? requests : 1;
+            SamplePicker picker =
+                new SamplePicker(view, sync.freshness(leadership), mount, budget, random);
+            List<Sample> samples =
                 read.containsKey(id)
-                    ? run(
-                        leadership,
-                        mount,
-                        picker
-                            .of(read.get(id), requests, path -> positions.get(path, unused -> ""))
-                            .iterator(),
-                        requests)
-                    : run(leadership, mount, picker.any().stream().iterator(), 1));
+                    ? picker.of(read.get(id), path -> positions.get(path, unused -> ""))
+                    : picker.any().stream().toList();
+            rounds.put(id, run(leadership, mount, samples.iterator(), budget));
           }
         }
       }

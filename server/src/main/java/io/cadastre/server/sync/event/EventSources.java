@@ -173,18 +173,8 @@ public final class EventSources implements LeaderTask {
   }
 
   private Reading read(Leadership leadership, StoreEvents events, List<MountPoint> mounts) {
-    EventAudit audit = new EventAudit(sync, settings.auditInterval(), mounts);
-    SourceMonitor monitor = new SourceMonitor(sync.unreported(leadership), settings.maxDelay());
     EventReader reader =
-        new EventReader(
-            stores,
-            sync.freshness(leadership),
-            events,
-            mounts,
-            settings.gapPause(),
-            audit,
-            monitor,
-            metrics);
+        new EventReader(stores, sync, leadership, events, mounts, settings, metrics);
     webhooks.add(mounts, reader);
     return new Reading(reader, new LeaderTasks(leadership, List.of(reader)), webhooks);
   }

@@ -49,6 +49,7 @@ public record EventStanding(PutEventSource row) {
     }
     return failing
         + row.getFailure()
+        + (row.getWarning().isEmpty() ? "" : "; " + row.getWarning())
         + (row.getDeliveredMillis() > row.getEvidenceMillis()
             ? ". Events have arrived since, so the warning ends unless more changes are missed"
             : ". Check the store's notifications, and then write an object to the store, or run `cadastre fs check-mount --test-writes` on a writable mount");

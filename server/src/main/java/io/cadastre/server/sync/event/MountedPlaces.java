@@ -27,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -115,6 +116,43 @@ final class MountedPlaces {
   /** All that is mounted by those who name the source. */
   List<StoreChanged> everything() {
     return everything;
+  }
+
+  /** Whether a journaled place is in the store of this source. */
+  boolean isOfSource(StorePlace place) {
+    return realms.containsValue(place.realm());
+  }
+
+  /** The paths at which mounts show an event's place. */
+  List<NamespacePath> paths(AppliedView view, StorePlace place) {
+    StorePlace renamed =
+        new StorePlace(realms.getOrDefault(place.realm(), place.realm()), place.path());
+    List<NamespacePath> paths = new ArrayList<>();
+    roots.forEach(
+        (mountPoint, root) -> {
+          if (holds(root, place) || holds(root, renamed)) {
+            pathOn(view, mountPoint, place.path().substring(root.path().length()))
+                .ifPresent(paths::add);
+          }
+        });
+    return paths;
+  }
+
+  /** Empty if the path is too long for the namespace, or another mount covers it. */
+  private static Optional<NamespacePath> pathOn(
+      AppliedView view, NamespacePath mountPoint, String relative) {
+    try {
+      NamespacePath path = NamespacePath.of(mountPoint + "/" + relative);
+      return view.mounts()
+          .resolve(path)
+          .filter(on -> on.mount().path().equals(mountPoint))
+          .map(on -> path);
+    } catch (MetadataException e) {
+      if (e.code() != ErrorCode.INVALID_PATH) {
+        throw e;
+      }
+      return Optional.empty();
+    }
   }
 
   /** The changes that lie on a mount, or have a mount in them. */
@@ -206,33 +244,25 @@ final class MountedPlaces {
 
   private boolean hasValidEntry(
       AppliedView view, NamespacePath mountPoint, String relative, Predicate<String> changed) {
-    try {
-      NamespacePath path = NamespacePath.of(mountPoint + "/" + relative);
-      Resolution directory = freshness.rules().directory(view, path).orElse(null);
-      if (directory == null
-          || view.mounts().holdsMountBelow(path)
-          || !view.mounts().resolve(path).orElseThrow().mount().path().equals(mountPoint)) {
-        return false;
-      }
-      NameStates.Directory names =
-          NameStates.of(view.mounts().at(mountPoint).orElseThrow()).in(view, path, directory.id());
-      try (RowCursor rows = view.children(directory.id())) {
-        for (int read = 0; rows.valid() && read < MAX_SEARCHED_ENTRIES; read++, rows.next()) {
-          String name = KeyLayout.nameOf(rows.key());
-          if (!changed.test(name)
-              && names.provesKey(name, rows.value())
-              && freshness.isAnswered(view, path.child(name))) {
-            return true;
-          }
-        }
-      }
-      return false;
-    } catch (MetadataException e) {
-      if (e.code() != ErrorCode.INVALID_PATH) {
-        throw e;
-      }
-      // The path is too long for the namespace.
+    NamespacePath path = pathOn(view, mountPoint, relative).orElse(null);
+    Resolution directory =
+        path == null ? null : freshness.rules().directory(view, path).orElse(null);
+    if (directory == null || view.mounts().holdsMountBelow(path)) {
       return false;
     }
+    NameStates.Directory names =
+        NameStates.of(view.mounts().at(mountPoint).orElseThrow()).in(view, path, directory.id());
+    try (RowCursor rows = view.children(directory.id())) {
+      for (int read = 0; rows.valid() && read < MAX_SEARCHED_ENTRIES; read++, rows.next()) {
+        String name = KeyLayout.nameOf(rows.key());
+        if (!changed.test(name)
+            && NameStates.fits(path, name)
+            && names.provesKey(name, rows.value())
+            && freshness.isAnswered(view, path.child(name))) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 }

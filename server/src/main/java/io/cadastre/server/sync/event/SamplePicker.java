@@ -4,34 +4,71 @@ import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.store.KeyLayout;
-import io.cadastre.journal.store.RowCursor;
 import io.cadastre.journal.store.TotalsRow;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.mount.NameStates;
+import io.cadastre.server.sync.event.EntrySearch.Dated;
 import io.cadastre.server.sync.freshness.Freshness;
 import io.cadastre.server.sync.freshness.ReadPaths;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.freshness.Window;
 import io.cadastre.server.sync.trigger.SampleRuns.Sample;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * Chooses what a sample compares on one mount. It chooses only what is loaded, and reads few rows
- * however large the directories are. Reads one view; used by one thread.
+ * Chooses what a sample compares on one mount. It chooses only what is loaded. Reads one view; used
+ * once, by one thread.
  */
-record SamplePicker(AppliedView view, Freshness freshness, MountPoint mount, Random random) {
+final class SamplePicker {
   /** The entries that a page of a listing is assumed to hold, with room for new ones. */
   private static final int PAGE_ENTRIES = 900;
+
+  /** The rows that the search for the newest directories may read for each request of a round. */
+  private static final int ROWS_PER_REQUEST = 5_000;
+
+  /** The newest directories of a subtree take turns over about this many rounds. */
+  private static final int ROUNDS = 3;
+
+  /** Enough to reach a leaf of a deeply partitioned table. */
+  private static final int MIN_DIRECTORIES = 8;
+
+  private final AppliedView view;
+  private final Freshness freshness;
+  private final MountPoint mount;
+  private final int requests;
+  private final Random random;
+  private final EntrySearch search;
+
+  /**
+   * @param requests the budget of the round
+   */
+  SamplePicker(
+      AppliedView view, Freshness freshness, MountPoint mount, int requests, Random random) {
+    this.view = view;
+    this.freshness = freshness;
+    this.mount = mount;
+    this.requests = requests;
+    this.random = random;
+    this.search =
+        new EntrySearch(
+            view,
+            freshness.marks().facts().invalidBelow(),
+            ROUNDS * requests,
+            (long) ROWS_PER_REQUEST * requests,
+            random);
+  }
 
   /**
    * The samples of one round, most important first. Subtrees and other paths take turns, and of the
@@ -39,26 +76,18 @@ record SamplePicker(AppliedView view, Freshness freshness, MountPoint mount, Ran
    *
    * @param positions the name after which the comparison of a large directory continues
    */
-  List<Sample> of(ReadPaths.Sample read, int requests, Function<NamespacePath, String> positions) {
-    List<Sample> subtrees = new ArrayList<>();
-    for (NamespacePath path : shuffled(read.subtrees()).stream().limit(requests).toList()) {
-      subtree(path, requests, subtrees);
-    }
+  List<Sample> of(ReadPaths.Sample read, Function<NamespacePath, String> positions) {
+    List<List<Sample>> subtrees = new ArrayList<>();
+    shuffled(read.subtrees()).stream().limit(requests).forEach(path -> subtrees.add(subtree(path)));
     List<Sample> others =
-        shuffled(read.others()).stream()
-            .flatMap(path -> around(path, requests).stream())
-            .map(sample -> Map.entry(sample, listedMillis(sample)))
-            .sorted(Map.Entry.comparingByValue())
-            .map(Map.Entry::getKey)
-            .toList();
-    together(others, requests).ifPresent(sample -> subtrees.add(0, sample));
-    Set<Sample> all = new LinkedHashSet<>();
-    for (int i = 0; i < Math.max(subtrees.size(), others.size()); i++) {
-      subtrees.stream().skip(i).findFirst().ifPresent(all::add);
-      others.stream().skip(i).findFirst().ifPresent(all::add);
+        leastRecentFirst(
+            shuffled(read.others()).stream().flatMap(path -> around(path, requests).stream()));
+    if (others.size() > requests) {
+      // An engine reads a table one partition at a time. The other reads keep most of the round.
+      subtrees.add(0, subtree(commonAncestor(others)).stream().limit(requests / ROUNDS).toList());
     }
-    // The end of a large directory has the newest names. What is left of the budget goes to its
-    // other entries.
+    Set<Sample> all = new LinkedHashSet<>(inTurns(List.of(inTurns(subtrees), others)));
+    // What is left of the budget goes to the older entries of large directories.
     others.stream()
         .filter(sample -> !sample.window().equals(Window.WHOLE))
         .distinct()
@@ -75,19 +104,25 @@ record SamplePicker(AppliedView view, Freshness freshness, MountPoint mount, Ran
     return List.copyOf(all);
   }
 
+  private static List<Sample> inTurns(List<List<Sample>> lists) {
+    int longest = lists.stream().mapToInt(List::size).max().orElse(0);
+    return IntStream.range(0, longest)
+        .boxed()
+        .flatMap(i -> lists.stream().filter(list -> i < list.size()).map(list -> list.get(i)))
+        .toList();
+  }
+
   /** One request's worth of a mount that nobody reads. */
   Optional<Sample> any() {
-    return directory(mount.path())
-        .flatMap(
-            top ->
-                whole(top, 1)
-                    .or(
-                        () -> {
-                          List<Sample> way = descend(top, random.nextBoolean());
-                          return way.isEmpty()
-                              ? Optional.empty()
-                              : Optional.of(way.get(random.nextInt(way.size())));
-                        }));
+    return shuffled(subtree(mount.path())).stream().findFirst();
+  }
+
+  private List<Sample> leastRecentFirst(Stream<Sample> samples) {
+    return samples
+        .map(sample -> Map.entry(sample, listedMillis(sample)))
+        .sorted(Map.Entry.comparingByValue())
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   /** A sample that writes no mark is sorted first or last at random. */
@@ -99,40 +134,65 @@ record SamplePicker(AppliedView view, Freshness freshness, MountPoint mount, Ran
         .orElseGet(() -> random.nextBoolean() ? 0 : Long.MAX_VALUE);
   }
 
-  /** One flat listing instead of more samples than a round can take. */
-  private Optional<Sample> together(List<Sample> samples, int requests) {
-    if (samples.size() <= requests) {
-      return Optional.empty();
-    }
+  private static NamespacePath commonAncestor(List<Sample> samples) {
     NamespacePath top = samples.get(0).path();
     for (Sample sample : samples) {
       while (!top.isPrefixOf(sample.path())) {
         top = top.parent();
       }
     }
-    return directory(top).flatMap(found -> whole(found, requests));
+    return top;
   }
 
-  private List<NamespacePath> shuffled(List<NamespacePath> paths) {
-    List<NamespacePath> copy = new ArrayList<>(paths);
+  private <T> List<T> shuffled(List<T> items) {
+    List<T> copy = new ArrayList<>(items);
     Collections.shuffle(copy, random);
     return copy;
   }
 
-  /** New files usually arrive below the last names, such as the newest date. */
-  private void subtree(NamespacePath path, int pages, List<Sample> samples) {
-    directory(path)
-        .ifPresent(
-            top ->
-                whole(top, pages)
-                    .ifPresentOrElse(
-                        samples::add,
-                        () -> {
-                          List<Sample> last = descend(top, true);
-                          Collections.reverse(last);
-                          samples.addAll(last);
-                          samples.addAll(descend(top, false));
-                        }));
+  private List<Sample> subtree(NamespacePath path) {
+    return directory(path)
+        .map(top -> whole(top, requests).map(List::of).orElseGet(() -> parts(top)))
+        .orElse(List.of());
+  }
+
+  /**
+   * New files usually arrive where the newest ones are, and new partitions beside those. So each
+   * round has the two newest leaves, of which one may be a table's log, their parents, a random
+   * directory, and some of the other new ones.
+   */
+  private List<Sample> parts(Resolution top) {
+    List<Resolution> newest = newestDirectories(top);
+    List<Resolution> leaves =
+        newest.stream().filter(found -> !search.mayHaveSubdirectories(found)).limit(2).toList();
+    Stream<Resolution> parents =
+        leaves.stream()
+            .filter(leaf -> !leaf.path().equals(top.path()))
+            .flatMap(leaf -> directory(leaf.path().parent()).stream());
+    List<Sample> samples =
+        new ArrayList<>(listings(Stream.concat(leaves.stream(), parents)).toList());
+    leastRecentFirst(listings(shuffled(randomWay(top)).stream())).stream()
+        .findFirst()
+        .ifPresent(samples::add);
+    samples.addAll(leastRecentFirst(listings(newest.stream())));
+    return samples.stream().distinct().toList();
+  }
+
+  private Stream<Sample> listings(Stream<Resolution> directories) {
+    return directories.flatMap(found -> listing(found, 1).stream());
+  }
+
+  /** A best-first search for the newest leaves, with the directories above them. */
+  private List<Resolution> newestDirectories(Resolution top) {
+    List<Resolution> found = new ArrayList<>();
+    Queue<Dated> open = new PriorityQueue<>(EntrySearch.NEWEST_FIRST);
+    open.add(new Dated(top.path(), 0));
+    while (!open.isEmpty() && found.size() < Math.max(MIN_DIRECTORIES, ROUNDS * requests)) {
+      Optional<Resolution> next = directory(open.remove().path());
+      next.ifPresent(found::add);
+      next.filter(search::mayHaveSubdirectories).map(search::newest).ifPresent(open::addAll);
+    }
+    return found;
   }
 
   /** A small subtree of a bucket takes one flat listing. */
@@ -148,18 +208,19 @@ record SamplePicker(AppliedView view, Freshness freshness, MountPoint mount, Ran
         : Optional.empty();
   }
 
-  /** The listed directories on the way to the last entry below a directory, or to a random one. */
-  private List<Sample> descend(Resolution top, boolean toLast) {
-    List<Sample> way = new ArrayList<>();
-    for (Optional<Resolution> next = Optional.of(top); next.isPresent(); ) {
-      Resolution directory = next.get();
-      listing(directory, 1).ifPresent(way::add);
-      next =
-          entry(directory.id(), toLast)
-              .filter(name -> NameStates.fits(directory.path(), name))
-              .flatMap(name -> directory(directory.path().child(name)));
-    }
-    return way;
+  /** The directories on the way to a random entry. */
+  private List<Resolution> randomWay(Resolution top) {
+    return Stream.iterate(
+            Optional.of(top), Optional::isPresent, above -> randomChild(above.orElseThrow()))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private Optional<Resolution> randomChild(Resolution directory) {
+    return search
+        .entry(directory.id(), false)
+        .filter(name -> NameStates.fits(directory.path(), name))
+        .flatMap(name -> directory(directory.path().child(name)));
   }
 
   /** The listing that a read of this path relies on, or else a lookup of the path. */
@@ -189,7 +250,17 @@ record SamplePicker(AppliedView view, Freshness freshness, MountPoint mount, Ran
         new Sample(
             directory.path(),
             SyncDepth.CHILDREN,
-            isLarge ? new Window(entry(directory.id(), true).orElse(""), "", 1) : Window.WHOLE));
+            isLarge ? new Window(newestName(directory), "", 1) : Window.WHOLE));
+  }
+
+  /** A new name usually follows the newest one, or else the last one. */
+  private String newestName(Resolution directory) {
+    return search.newest(directory).stream()
+        .findFirst()
+        .filter(unused -> random.nextInt(ROUNDS) > 0)
+        .map(newest -> newest.path().name())
+        .or(() -> search.entry(directory.id(), true))
+        .orElse("");
   }
 
   private Optional<Resolution> directory(NamespacePath path) {
@@ -201,45 +272,5 @@ record SamplePicker(AppliedView view, Freshness freshness, MountPoint mount, Ran
         .resolve(path)
         .filter(on -> on.mount().mountId() == mount.mountId())
         .isPresent();
-  }
-
-  /**
-   * Finds the last or a random entry of a directory byte by byte, with one seek for each
-   * alternative.
-   */
-  private Optional<String> entry(long directoryId, boolean last) {
-    try (RowCursor rows = view.children(directoryId)) {
-      byte[] chosen = null;
-      byte[] prefix = KeyLayout.firstChild(directoryId);
-      while (true) {
-        List<byte[]> branches = branches(rows, prefix);
-        if (branches.isEmpty()) {
-          return Optional.ofNullable(chosen).map(KeyLayout::nameOf);
-        }
-        chosen = branches.get(last ? branches.size() - 1 : random.nextInt(branches.size()));
-        if (chosen.length == prefix.length) {
-          return Optional.of(KeyLayout.nameOf(chosen));
-        }
-        prefix = Arrays.copyOf(chosen, prefix.length + 1);
-      }
-    }
-  }
-
-  /** The prefix if it is a key, and the first key for each byte that follows it. */
-  private static List<byte[]> branches(RowCursor rows, byte[] prefix) {
-    List<byte[]> branches = new ArrayList<>();
-    for (rows.seek(prefix); rows.valid(); ) {
-      byte[] key = rows.key();
-      if (key.length < prefix.length
-          || !Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length)) {
-        break;
-      }
-      branches.add(key);
-      // UTF-8 has no byte 0xff, so this cannot overflow.
-      byte[] next = Arrays.copyOf(key, prefix.length + 1);
-      next[prefix.length]++;
-      rows.seek(next);
-    }
-    return branches;
   }
 }

@@ -25,14 +25,13 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether one event source is failing, and when it has recovered. Silence is no evidence
- * for either. Used by the thread of one reader, except for {@link #refused}.
+ * Decides whether one event source is failing, and when it has recovered. Only a change that a sync
+ * has found in the store is evidence against it. Used by the thread of one reader.
  *
  * <p>A recovery invalidates the source's mounts, which costs a full listing. A source that omits
  * only some events would repeat that forever, so each relapse doubles the time for which it must be
@@ -43,17 +42,16 @@ final class SourceMonitor {
   private static final long RELAPSE_MILLIS = TimeUnit.DAYS.toMillis(1);
   private static final int MAX_DOUBLINGS = 9;
 
-  /** The first notification that was refused after the last delivery. */
-  private record Refusal(String reason, long millis) {}
-
   private final UnreportedChanges unreported;
   private final long delayMillis;
-  private final AtomicReference<Refusal> refusal = new AtomicReference<>();
 
   /**
    * Since when more events have been waiting after each read; 0 if none were after the last one.
    */
   private long behindMillis;
+
+  /** Since when only changes that wait for their events have prevented a recovery; 0 otherwise. */
+  private long readyMillis;
 
   SourceMonitor(UnreportedChanges unreported, Duration maxDelay) {
 
@@ -81,17 +79,6 @@ final class SourceMonitor {
     }
   }
 
-  /** A notification was refused. Thread-safe. */
-  void refused(String reason, long nowMillis) {
-    refusal.compareAndSet(null, new Refusal(reason, nowMillis));
-  }
-
-  /** The source has reported a change on a mount. */
-  void delivered(PutEventSource.Builder row, long nowMillis) {
-    refusal.set(null);
-    row.setDeliveredMillis(nowMillis);
-  }
-
   /** Whether a source that cannot be read has been so for too long. */
   boolean isInterrupted(PutEventSource.Builder row, long nowMillis) {
     return nowMillis - row.getProblemMillis() >= delayMillis;
@@ -111,13 +98,7 @@ final class SourceMonitor {
       Set<StoreChanged> batch,
       boolean isBehind,
       long nowMillis) {
-    // A sender retries within seconds, and a stray one is followed by a real delivery.
-    Refusal refused = refusal.get();
     List<Runnable> judged = new ArrayList<>();
-    if (refused != null && nowMillis - refused.millis() >= delayMillis / 4) {
-      judged.add(() -> refusal.compareAndSet(refused, null));
-      fail(row, "its notifications are refused: " + refused.reason(), refused.millis());
-    }
     behindMillis = !isBehind ? 0 : behindMillis == 0 ? nowMillis : behindMillis;
     boolean isExcused = isBehind && nowMillis - behindMillis < delayMillis;
     List<MountPoint> mounts =
@@ -135,13 +116,7 @@ final class SourceMonitor {
               + DurationType.text(delayMillis),
           missed.stream().mapToLong(Change::millis).max().orElseThrow());
     }
-    // Newer evidence takes the delay to be judged.
-    long probation = delayMillis + (delayMillis << Math.min(row.getRelapses(), MAX_DOUBLINGS));
-    if (!row.getFailure().isEmpty()
-        && row.getDeliveredMillis() > row.getEvidenceMillis()
-        && nowMillis - row.getEvidenceMillis() >= probation
-        && !isExcused
-        && !row.getGapPending()) {
+    if (hasRecovered(row, mounts, isExcused, nowMillis)) {
       LOG.info("The event source {} has recovered", row.getName());
       row.clearFailure()
           .setGaps(row.getGaps() + 1)
@@ -150,6 +125,26 @@ final class SourceMonitor {
           .setGapMillis(0);
     }
     return () -> judged.forEach(Runnable::run);
+  }
+
+  /**
+   * A change that still waits for its event may be another loss. A busy source always has some, so
+   * it recovers once those from the end of its probation have been judged.
+   */
+  private boolean hasRecovered(
+      PutEventSource.Builder row, List<MountPoint> mounts, boolean isExcused, long nowMillis) {
+    long probation = delayMillis + (delayMillis << Math.min(row.getRelapses(), MAX_DOUBLINGS));
+    boolean isReady =
+        !row.getFailure().isEmpty()
+            && row.getDeliveredMillis() > row.getEvidenceMillis()
+            && nowMillis - row.getEvidenceMillis() >= probation;
+    readyMillis = !isReady ? 0 : readyMillis == 0 ? nowMillis : readyMillis;
+    return isReady
+        && !isExcused
+        && !row.getGapPending()
+        && (nowMillis - readyMillis >= delayMillis
+            || mounts.stream()
+                .noneMatch(mount -> unreported.hasAny(mount.mountId(), Long.MAX_VALUE)));
   }
 
   /** If the source has stopped, no event explains the newest change. */
@@ -167,7 +162,7 @@ final class SourceMonitor {
   }
 
   /** Records evidence from this time that the source loses changes. */
-  void fail(PutEventSource.Builder row, String reason, long millis) {
+  private void fail(PutEventSource.Builder row, String reason, long millis) {
     if (row.getFailure().isEmpty()) {
       LOG.warn("The event source {} is failing: {}", row.getName(), reason);
       boolean again =

@@ -78,7 +78,9 @@ public final class Webhooks {
             secrets
                 .problem()
                 .map(MetadataException::getMessage)
-                .orElse("the store sends a wrong secret"),
+                .orElse(
+                    "the store sends a wrong secret, perhaps from an older target or subscription"),
+            body,
             leadership.clock().millis());
       }
       throw wrongSecret(path);
@@ -108,15 +110,16 @@ public final class Webhooks {
                   ? "they are not S3 event notifications"
                   : "they are not events of this kind of store"
               : e.getMessage(),
+          body,
           leadership.clock().millis());
       throw e;
     }
   }
 
-  /** S3 has the bucket's name in a field, and Azure has the container's in an event's subject. */
+  /** A notification has the bucket's name as a field, or as a part of a path. */
   private static boolean namesStore(String body, MountPoint mount) {
     String name = UfsLocation.parse(mount.storeUri()).authority().replaceFirst("@.*", "");
-    return body.contains('"' + name + '"') || body.contains("/containers/" + name + "/");
+    return body.contains('"' + name + '"') || body.contains('/' + name + '/');
   }
 
   /** Counts a body until its changes leave the source, even if its sender stops waiting. */

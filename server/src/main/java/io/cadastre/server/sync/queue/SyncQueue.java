@@ -48,22 +48,22 @@ public final class SyncQueue {
 
   private final Runnable admission;
   private final SharedRuns shared = new SharedRuns();
-  private final Map<Long, StoreKind> kinds = new ConcurrentHashMap<>();
+  private final Map<Long, ReadAheadMethod> readAheadMethods = new ConcurrentHashMap<>();
 
   /** How directories of a store are best read ahead. */
-  public enum StoreKind {
+  public enum ReadAheadMethod {
     /** Not at all, because its requests hardly wait. */
-    IMMEDIATE,
+    NONE,
     /** Many in one flat listing. */
-    BUCKET,
+    FLAT_LISTING,
     /** Each by its own requests. */
-    FILE_SYSTEM;
+    EACH_DIRECTORY;
 
-    static StoreKind of(UnderFileSystem store) {
+    static ReadAheadMethod of(UnderFileSystem store) {
       if (store.supportsFlatListing() && !store.supportsDirectories()) {
-        return BUCKET;
+        return FLAT_LISTING;
       }
-      return store.isOnThisHost() ? IMMEDIATE : FILE_SYSTEM;
+      return store.isOnThisHost() ? NONE : EACH_DIRECTORY;
     }
   }
 
@@ -309,7 +309,7 @@ public final class SyncQueue {
                   request.depth(),
                   request.window(),
                   demand));
-      kinds.put(mount.mountId(), StoreKind.of(store));
+      readAheadMethods.put(mount.mountId(), ReadAheadMethod.of(store));
       if (context.ranOutOfTime()) {
         // The store is not to blame for a call that has spent its time on something else.
         throw new MetadataException(
@@ -323,8 +323,8 @@ public final class SyncQueue {
   }
 
   /** What the last run has learned about a mount's store. Unlike opening it, this never blocks. */
-  public StoreKind kindOf(MountPoint mount) {
-    return kinds.getOrDefault(mount.mountId(), StoreKind.IMMEDIATE);
+  public ReadAheadMethod readAheadMethod(MountPoint mount) {
+    return readAheadMethods.getOrDefault(mount.mountId(), ReadAheadMethod.NONE);
   }
 
   /**

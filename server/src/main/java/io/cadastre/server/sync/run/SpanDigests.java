@@ -48,6 +48,7 @@ public final class SpanDigests {
       sha.update(numbers.putInt(entry.mode()).putInt(entry.kind().ordinal()).array());
       update(sha, entry.name());
       update(sha, entry.fingerprint());
+      update(sha, entry.contentId());
       update(sha, entry.owner());
       update(sha, entry.group());
       update(sha, entry.linkTarget());

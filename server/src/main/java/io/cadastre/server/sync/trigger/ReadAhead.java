@@ -122,7 +122,7 @@ public final class ReadAhead {
     if (!read.isDirectory()) {
       return fresh || earlier != Waited.NOTHING ? Optional.empty() : listParent(listing);
     }
-    if (queue.kindOf(read.mount().mount()) == SyncQueue.StoreKind.IMMEDIATE) {
+    if (queue.readAheadMethod(read.mount().mount()) == SyncQueue.ReadAheadMethod.NONE) {
       return Optional.empty();
     }
     boolean waited = earlier == Waited.BATCH;
@@ -203,7 +203,9 @@ public final class ReadAhead {
   private void fill(Listing listing, Walk walk, boolean own) {
     AppliedView view = listing.view();
     Resolution target = listing.target();
-    boolean flat = queue.kindOf(listing.read().mount().mount()) == SyncQueue.StoreKind.BUCKET;
+    boolean flat =
+        queue.readAheadMethod(listing.read().mount().mount())
+            == SyncQueue.ReadAheadMethod.FLAT_LISTING;
     try (NextSiblings siblings =
         new NextSiblings(
             view,

@@ -13,6 +13,7 @@ import io.cadastre.server.access.Resolution;
 import io.cadastre.server.effects.Invalidations;
 import io.cadastre.server.effects.LeaseWriters;
 import io.cadastre.server.effects.WriteLeases;
+import io.cadastre.server.mount.ContentVersions;
 import io.cadastre.server.mount.LoadedOwnership;
 import io.cadastre.server.mount.NameStates;
 import io.cadastre.server.mount.StoreRows;
@@ -124,12 +125,15 @@ final class DecisionRecords {
       }
       StoreRows.Merged merged =
           StoreRows.merge(row, known.build(), update.status(), holds(pending));
+      InodeBody body =
+          new ContentVersions(context.stores())
+              .updated(view, pending.path(), row, merged.body(), update.status());
       byte[] changed =
           InodeRow.withBody(
               row,
               merged.mtimeMillis(),
               context.leadership().clock().millis(),
-              owned(pending.directory(), merged.body()));
+              owned(pending.directory(), body));
       return List.of(Records.update(directoryId, update.name(), update.inodeId(), changed));
     }
     List<JournalRecord> records = new ArrayList<>();
@@ -228,6 +232,7 @@ final class DecisionRecords {
         StoreRows.created(
             InodeBody.newBuilder().setId(context.leadership().ids().next()).setCreatedMillis(now),
             status);
+    body = ContentVersions.withContentId(view, body, status);
     if (!holds(pending).ownership()) {
       Optional<InodeAccess> parent = inheritance(view, pending);
       body =

@@ -37,6 +37,7 @@ record DeleteCodec(SyncTarget any) implements SpillQueue.Codec<Pending> {
       out.writeUTF(status.fingerprint());
       out.writeUTF(status.linkTarget());
       InodeAcls.stored(status.acl()).writeDelimitedTo(out);
+      out.writeUTF(status.contentId());
     } else {
       out.writeBoolean(((SyncDecision.Delete) removal.decision()).directory());
     }
@@ -68,6 +69,7 @@ record DeleteCodec(SyncTarget any) implements SpillQueue.Codec<Pending> {
         in.readInt(),
         in.readUTF(),
         in.readUTF(),
-        InodeAcls.of(InodeAcl.parseDelimitedFrom(in)));
+        InodeAcls.of(InodeAcl.parseDelimitedFrom(in)),
+        in.readUTF());
   }
 }

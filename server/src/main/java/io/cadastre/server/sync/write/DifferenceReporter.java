@@ -32,12 +32,17 @@ final class DifferenceReporter extends Decisions {
     }
     boolean overtaken = false;
     boolean stays = false;
-    if (!(decision instanceof SyncDecision.Create)) {
+    boolean creates = decision instanceof SyncDecision.Create;
+    boolean audits = context.how().origin() == SyncContext.How.Origin.AUDIT;
+    if (!creates || audits) {
       try (AppliedView view = context.leadership().view()) {
         byte[] row =
             view.get(Family.CHILDREN, KeyLayout.child(pending.directoryId(), decision.name()));
-        overtaken = isOvertaken(pending, row);
+        overtaken = creates ? row != null : isOvertaken(pending, row);
         stays = !overtaken && decision.removes() && pending.stays(context, view, row);
+        if (audits && !overtaken && !stays) {
+          new EventEvidence(context, view).note(pending, row);
+        }
       }
     }
     if (overtaken || stays) {

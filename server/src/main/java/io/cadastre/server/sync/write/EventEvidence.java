@@ -7,12 +7,17 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.EventRows;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
+import io.cadastre.server.access.Resolution;
 import io.cadastre.server.effects.WriteLeases;
+import io.cadastre.server.mount.ContentVersions;
 import io.cadastre.server.mount.NameStates;
 import io.cadastre.server.sync.compare.SyncDecision;
+import io.cadastre.server.sync.freshness.Marks;
+import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.sync.run.UnreportedChanges;
+import io.cadastre.ufs.spi.StoreTraits.SilentChange;
 import io.cadastre.ufs.spi.UfsStatus;
 import java.util.List;
 import java.util.Optional;
@@ -20,8 +25,8 @@ import java.util.function.Predicate;
 
 /**
  * Decides whether a sync's decision is a change that an event must report: a read would have shown
- * the old state, and every kind of source reports such a change. Permissions, directory times and
- * the length of an open file do not count.
+ * the old state, and the store reports such a change. Permissions, directory times and the length
+ * of an open file do not count.
  */
 record EventEvidence(SyncContext context, AppliedView view) {
   private boolean applies(Pending pending) {
@@ -45,9 +50,41 @@ record EventEvidence(SyncContext context, AppliedView view) {
               Predicate<String> wasAbsent =
                   context.freshness().listedAbsent(view, found, directory.mount().path());
               creates.stream()
-                  .filter(create -> wasAbsent.test(create.decision().name()))
+                  .filter(
+                      create ->
+                          wasAbsent.test(create.decision().name())
+                              && !mayBeUndeleted(create, found))
                   .forEach(create -> add(create, create.path()));
             });
+  }
+
+  /**
+   * An undeleted file is older than the listing that lacked it, or than its removal. A bucket's
+   * directory has no time, so only the later changes in it can be evidence.
+   */
+  private boolean mayBeUndeleted(Pending create, Resolution parent) {
+    if (!isSilent(create.directory(), SilentChange.UNDELETE)) {
+      return false;
+    }
+    UfsStatus status = ((SyncDecision.Create) create.decision()).status();
+    boolean hadRemoval = context.marks().facts().state(view, parent.id()).removalIndex() > 0;
+    if (status.isDirectory()) {
+      return hadRemoval;
+    }
+    long listedMillis =
+        context
+            .marks()
+            .listedMillis(view, parent, create.directory().mount().path(), SyncDepth.CHILDREN);
+    long absentMillis =
+        (hadRemoval || listedMillis <= Marks.OLDEST_MILLIS) && view.hasTotals()
+            ? Math.max(listedMillis, view.totals(parent.id()).changeMillis())
+            : listedMillis;
+    // The store's times have whole seconds.
+    return status.mtimeMillis() + 1_000 <= absentMillis;
+  }
+
+  private boolean isSilent(SyncTarget directory, SilentChange change) {
+    return context.stores().traits(directory.mount().storeUri()).silentChanges().contains(change);
   }
 
   /** Notes any decision; the row is null for a create. */
@@ -72,12 +109,15 @@ record EventEvidence(SyncContext context, AppliedView view) {
         : Optional.of(pending.path());
   }
 
-  private static boolean isRewritten(SyncTarget directory, byte[] row, UfsStatus status) {
+  private boolean isRewritten(SyncTarget directory, byte[] row, UfsStatus status) {
     InodeBody known = InodeRow.body(row);
     if (status.isDirectory()
         || !NameStates.describesStore(known)
         || known.getFingerprint().isEmpty()) {
       return false;
+    }
+    if (isSilent(directory, SilentChange.UPDATE)) {
+      return ContentVersions.isReplaced(known, status);
     }
     return directory.mount().isBucket()
         ? known.getSize() != status.size()
@@ -105,13 +145,14 @@ record EventEvidence(SyncContext context, AppliedView view) {
   }
 
   private void add(Pending pending, NamespacePath path) {
+    // A dry run does not look a path up again, so an event since its request also explains it.
+    long index = context.mode().writes() ? view.stateIndex() : pending.listingIndex();
     if (!WriteLeases.isHeld(view, path)) {
       context
           .unreported()
           .add(
               pending.directory().mount().mountId(),
-              new UnreportedChanges.Change(
-                  path, view.stateIndex(), context.leadership().clock().millis()));
+              new UnreportedChanges.Change(path, index, context.leadership().clock().millis()));
     }
   }
 }

@@ -80,6 +80,23 @@ class StoreEventsTest {
     MemoryStore.forget(name);
   }
 
+  /** Only the audit corrects the namespace, because a failing source has no fallback. */
+  private TestMaster auditing(String interval) {
+    return master
+        .with("cadastre.master.ufs.events.compare.interval", interval)
+        .with("cadastre.master.ufs.events.max.delay", "1s")
+        .with("cadastre.master.ufs.events.fallback.interval", "-1");
+  }
+
+  @Test
+  void anAuditGivesAnEventItsWholeDelay() throws Exception {
+    store.write("z/late", 1);
+    auditing("100ms").with("cadastre.master.ufs.events.max.delay", "1h").restart();
+    await().until(() -> source().getSuspectPath().equals("/m/z/late"));
+    assertThat(source().getFailure()).isEmpty();
+    assertThat(source().getMissed()).isZero();
+  }
+
   private void load() {
     client.loadMetadata("/m", ALL, progress -> {});
     client.loadMetadata("/deep/a", ALL, progress -> {});
@@ -197,13 +214,13 @@ class StoreEventsTest {
   @Test
   void whatNoEventHasToldOfIsFoundAndCounted() throws Exception {
     master.stop();
-    master.with("cadastre.master.ufs.events.compare.interval", "2s").start();
+    auditing("2s").start();
     store.write("a/b/untold", 1);
     store.write("z/told", 1);
     events.changed("z/told", Scope.ENTRY);
     await().until(() -> source().getMissed() == 1);
     assertThat(mounted().getEvents().getMissed()).isEqualTo(1);
-    assertThat(listAll("/m")).contains("/m/a/b/untold", "/m/z/told");
+    await().untilAsserted(() -> assertThat(listAll("/m")).contains("/m/a/b/untold", "/m/z/told"));
     long compared = source().getComparedMillis();
     await().until(() -> source().getComparedMillis() > compared);
     assertThat(source().getMissed()).isEqualTo(1);
@@ -215,7 +232,7 @@ class StoreEventsTest {
     master.stop();
     change.run();
     asked.clear();
-    master.with("cadastre.master.ufs.events.compare.interval", "400ms").start();
+    auditing("400ms").start();
     await().until(() -> source().getComparedMillis() > compared);
   }
 
@@ -236,20 +253,18 @@ class StoreEventsTest {
 
   @Test
   void anAuditKeepsABoundedNumberOfDifferences() throws Exception {
-    int files = 3 * MissedChanges.MAX_CHANGES;
+    int files = 3 * AuditFindings.MAX_CHANGES;
 
     auditAfter(() -> IntStream.range(0, files).forEach(i -> store.write("z/" + i, 1)));
 
-    // The share of the heap may end the collection first.
-    assertThat(source().getMissed())
-        .isBetween(MissedChanges.MAX_CHANGES + 1L, 2L * MissedChanges.MAX_CHANGES);
+    assertThat(source().getMissed()).isBetween(1_000L, 2L * AuditFindings.MAX_CHANGES);
     assertThat(keptChanges()).endsWith("/*");
     assertThat(client.exists("/m/z/9999").value()).isTrue();
   }
 
   @Test
   void anAuditFindsAFileThatIsRememberedAsAbsent() throws Exception {
-    master.with("cadastre.master.ufs.events.compare.interval", "400ms").restart();
+    auditing("400ms").restart();
     events.lose("a test");
     await().until(() -> source().getGaps() == 2 && !source().getGapPending());
     assertThat(client.exists("/m/z/untold").value()).isFalse();

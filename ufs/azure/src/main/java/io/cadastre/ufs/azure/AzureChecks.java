@@ -51,8 +51,8 @@ record AzureChecks(Container container, UnderFileSystem store, CheckRun run) {
           "long writes",
           deadline ->
               Finding.warning(
-                  "With a hierarchical namespace, a copy can send its event before it has finished, and a flush sends none until the file is closed",
-                  "If programs copy or append there, give the mount a sync interval or a schedule"));
+                  "With a hierarchical namespace, an append to an existing file sends no event unless its writer closes the file",
+                  "If programs append there, give the mount a sync interval or a schedule"));
     } else if (webhook) {
       run.check(
           "dfs writes",

@@ -19,6 +19,7 @@ import java.util.Set;
  * @param hierarchical empty if the option is not set
  * @param ranges whether listings may send a start position
  * @param retriesMax retries of one request, after the first attempt
+ * @param outlastsThrottling whether a throttled request is repeated beyond that, until its deadline
  * @param requestTimeout of one attempt
  */
 record AzureOptions(
@@ -27,6 +28,7 @@ record AzureOptions(
     Optional<Boolean> hierarchical,
     boolean ranges,
     int retriesMax,
+    boolean outlastsThrottling,
     Duration requestTimeout,
     StorePrices prices) {
   static final String ENDPOINT = "azure.endpoint";
@@ -71,6 +73,7 @@ record AzureOptions(
         settings.option(HIERARCHICAL).map(unused -> settings.flag(HIERARCHICAL)),
         ranges(settings.option(RANGES).orElse("on").strip()),
         retries(settings.option(RETRIES_MAX).orElse("3").strip()),
+        settings.option(RETRIES_MAX).isEmpty(),
         timeout(settings.option(REQUEST_TIMEOUT).orElse("30s")),
         settings.option(PRICES).map(AzureOptions::prices).orElse(StorePrices.NONE));
   }

@@ -1,5 +1,6 @@
 package io.cadastre.ufs.azure;
 
+import io.cadastre.core.bucket.ListQuery;
 import io.cadastre.ufs.objects.ObjectUnderFileSystem;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StoreLookup;
@@ -37,6 +38,12 @@ final class AzureUnderFileSystem extends ObjectUnderFileSystem {
   static final String UNTESTED =
       "Accounts with a hierarchical namespace are untested: no emulator has one, so Cadastre only follows Azure's documentation."
           + " Their ACLs are not mirrored, and the mount's owner and mode decide who sees the names";
+
+  private static final String SEEMS_FLAT =
+      "The account lists like one without a hierarchical namespace, so loads are needlessly slow."
+          + " Check its properties, and set "
+          + AzureOptions.HIERARCHICAL
+          + "=false if it has none";
 
   private final BlobService service;
   private final Container container;
@@ -101,15 +108,11 @@ final class AzureUnderFileSystem extends ObjectUnderFileSystem {
     Optional<Boolean> actual = askIfHierarchical(deadline);
     String account = "The account " + service.location().account();
     if (actual.orElse(hierarchical) != hierarchical) {
-      throw new UfsException(
-          Kind.REFUSED,
-          hierarchical
-              ? account + " has no hierarchical namespace; remove " + AzureOptions.HIERARCHICAL
-              : account
-                  + " has a hierarchical namespace; mount it with "
-                  + AzureOptions.HIERARCHICAL
-                  + "=true, an owner and a mode. "
-                  + UNTESTED);
+      throw hierarchical
+          ? new UfsException(
+              Kind.REFUSED,
+              account + " has no hierarchical namespace; remove " + AzureOptions.HIERARCHICAL)
+          : unexpectedHierarchy(service.location());
     }
     // Wrong credentials also hide the kind of account, and the listing reports them better.
     container.checkExists(deadline);
@@ -121,6 +124,17 @@ final class AzureUnderFileSystem extends ObjectUnderFileSystem {
               + AzureOptions.HIERARCHICAL
               + " to true or false");
     }
+  }
+
+  static UfsException unexpectedHierarchy(ContainerLocation location) {
+    return new UfsException(
+        Kind.REFUSED,
+        "The account "
+            + location.account()
+            + " has a hierarchical namespace; mount it with "
+            + AzureOptions.HIERARCHICAL
+            + "=true, an owner and a mode. "
+            + UNTESTED);
   }
 
   private Optional<Boolean> askIfHierarchical(StoreDeadline deadline) {
@@ -136,7 +150,17 @@ final class AzureUnderFileSystem extends ObjectUnderFileSystem {
 
   @Override
   public List<String> mountWarnings(boolean writable, StoreDeadline deadline) {
-    return hierarchical ? List.of(UNTESTED) : List.of();
+    if (!hierarchical) {
+      return List.of();
+    }
+    boolean seemsFlat =
+        askIfHierarchical(deadline).isEmpty()
+            && service
+                .list(new ListQuery(container.keyOf(""), "/", "", "", 1), deadline)
+                .items()
+                .stream()
+                .anyMatch(item -> !item.hasResourceType());
+    return List.of(seemsFlat ? SEEMS_FLAT : UNTESTED);
   }
 
   @Override

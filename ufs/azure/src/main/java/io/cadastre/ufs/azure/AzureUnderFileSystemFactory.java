@@ -6,6 +6,8 @@ import io.cadastre.ufs.spi.CheckRun;
 import io.cadastre.ufs.spi.CommonChecks;
 import io.cadastre.ufs.spi.StoreEvents;
 import io.cadastre.ufs.spi.StoreKind;
+import io.cadastre.ufs.spi.StoreTraits;
+import io.cadastre.ufs.spi.StoreTraits.SilentChange;
 import io.cadastre.ufs.spi.UfsLocation;
 import io.cadastre.ufs.spi.UfsSettings;
 import io.cadastre.ufs.spi.UnderFileSystem;
@@ -33,6 +35,15 @@ public final class AzureUnderFileSystemFactory implements UnderFileSystemFactory
   @Override
   public Set<String> secretOptions() {
     return Set.of(AzureOptions.ACCOUNT_KEY, AzureOptions.SAS_TOKEN);
+  }
+
+  @Override
+  public StoreTraits traits(UfsLocation location) {
+    return new StoreTraits(
+        kind(),
+        Container.PAGE_BLOBS,
+        secretOptions(),
+        Set.of(SilentChange.UPDATE, SilentChange.UNDELETE));
   }
 
   @Override

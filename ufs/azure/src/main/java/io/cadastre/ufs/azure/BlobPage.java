@@ -27,8 +27,9 @@ record BlobPage(List<Item> items, String marker) {
 
   /**
    * @param status null for a prefix
+   * @param hasResourceType only an account with a hierarchical namespace lists that property
    */
-  record Item(String name, Type type, ObjectStatus status) {
+  record Item(String name, Type type, ObjectStatus status, boolean hasResourceType) {
     boolean is(String otherName, Type otherType) {
       return name.equals(otherName) && type == otherType;
     }
@@ -41,7 +42,8 @@ record BlobPage(List<Item> items, String marker) {
     /** A directory has a head too, whose key ends with a slash. */
     ObjectHead head() {
       return type == Type.BLOB
-          ? new ObjectHead(name, status.size(), status.etag(), status.modified(), "", false)
+          ? new ObjectHead(
+              name, status.size(), status.etag(), status.modified(), "", false, status.contentId())
           : new ObjectHead(key(), 0L, "", null, "", false);
     }
   }

@@ -34,6 +34,9 @@ final class BlobPageParser {
 
   private final XMLStreamReader xml;
 
+  /** Of the item that is being read. */
+  private boolean hasResourceType;
+
   private BlobPageParser(InputStream text) throws XMLStreamException {
     XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
     factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
@@ -100,6 +103,7 @@ final class BlobPageParser {
   private Item item(boolean prefix) throws XMLStreamException {
     String name = null;
     ObjectStatus properties = null;
+    hasResourceType = false;
     boolean marked = false;
     while (nextChild()) {
       switch (xml.getLocalName()) {
@@ -113,14 +117,14 @@ final class BlobPageParser {
       throw new IllegalStateException("an entry is listed without its name");
     }
     if (prefix) {
-      return new Item(name, Type.PREFIX, null);
+      return new Item(name, Type.PREFIX, null, hasResourceType);
     }
     if (properties == null) {
       throw new IllegalStateException("the blob '" + name + "' is listed without its length");
     }
     ObjectStatus status = properties.withKey(name);
     boolean folder = marked && status.size() == 0 && !status.isMarker();
-    return new Item(name, folder ? Type.FOLDER : Type.BLOB, status);
+    return new Item(name, folder ? Type.FOLDER : Type.BLOB, status, hasResourceType);
   }
 
   /** A name that XML cannot hold is percent-encoded. */
@@ -135,18 +139,29 @@ final class BlobPageParser {
     String length = "";
     String etag = "";
     String time = "";
+    String created = "";
+    String checksum = "";
+    String type = "";
     while (nextChild()) {
       switch (xml.getLocalName()) {
         case "Content-Length" -> length = xml.getElementText();
         case "Etag" -> etag = xml.getElementText();
         case "Last-Modified" -> time = xml.getElementText();
+        case "Creation-Time" -> created = xml.getElementText();
+        case "Content-MD5" -> checksum = xml.getElementText();
+        case "BlobType" -> type = xml.getElementText();
+        case "ResourceType" -> hasResourceType = !xml.getElementText().isEmpty();
         default -> skip();
       }
     }
     Instant modified = time.isEmpty() ? null : new DateTimeRfc1123(time).getDateTime().toInstant();
+    // Writes to other types of blob keep the checksum. An empty blob, such as _SUCCESS, is written
+    // again as a signal.
+    boolean identifies = type.equals("BlockBlob") && !checksum.isEmpty() && !length.equals("0");
     return length.isEmpty()
         ? null
-        : new ObjectStatus("", Long.parseLong(length), etag, modified, "");
+        : new ObjectStatus(
+            "", Long.parseLong(length), etag, modified, "", identifies ? checksum + created : "");
   }
 
   /** The names of metadata are case-insensitive, and keep the case in which they were written. */

@@ -30,9 +30,9 @@ import io.cadastre.core.bucket.ListQuery;
 import io.cadastre.core.memory.PageMemory;
 import io.cadastre.core.secret.Redactor;
 import io.cadastre.core.secret.ResolvedSecrets;
-import io.cadastre.core.time.Backoff;
 import io.cadastre.ufs.objects.ObjectStore;
 import io.cadastre.ufs.spi.RequestCause;
+import io.cadastre.ufs.spi.RetryPause;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StoreRequests;
 import io.cadastre.ufs.spi.UfsException;
@@ -60,8 +60,6 @@ import reactor.core.publisher.Mono;
 final class BlobService implements AutoCloseable {
   /** The first version that has {@code startFrom}. */
   static final BlobServiceVersion VERSION = BlobServiceVersion.V2026_02_06;
-
-  private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(100), Duration.ofSeconds(5));
 
   /** The same in all of Azure's clouds. */
   private static final String TOKEN_SCOPE = "https://storage.azure.com/.default";
@@ -159,26 +157,33 @@ final class BlobService implements AutoCloseable {
           parsed.set(BlobPageParser.parse(body));
           return NO_BLOBS.getBytes(UTF_8);
         };
-    return send(
-        "list " + location.uriOfBlob(query.prefix()),
-        new Attempt(StoreRequests.Kind.LIST, deadline, reader),
-        () -> {
-          PagedIterable<BlobItem> pages =
-              query.delimiter().isEmpty()
-                  ? client().listBlobs(request, null)
-                  : client().listBlobsByHierarchy(query.delimiter(), request, null);
-          PagedResponse<BlobItem> unused =
-              (query.token().isEmpty()
-                      ? pages.iterableByPage()
-                      : pages.iterableByPage(query.token()))
-                  .iterator()
-                  .next();
-          BlobPage page = parsed.get();
-          if (!page.ended() && page.marker().equals(query.token())) {
-            throw new IllegalStateException("the listing does not advance");
-          }
-          return page;
-        });
+    BlobPage listed =
+        send(
+            "list " + location.uriOfBlob(query.prefix()),
+            new Attempt(StoreRequests.Kind.LIST, deadline, reader),
+            () -> {
+              PagedIterable<BlobItem> pages =
+                  query.delimiter().isEmpty()
+                      ? client().listBlobs(request, null)
+                      : client().listBlobsByHierarchy(query.delimiter(), request, null);
+              PagedResponse<BlobItem> unused =
+                  (query.token().isEmpty()
+                          ? pages.iterableByPage()
+                          : pages.iterableByPage(query.token()))
+                      .iterator()
+                      .next();
+              BlobPage page = parsed.get();
+              if (!page.ended() && page.marker().equals(query.token())) {
+                throw new IllegalStateException("the listing does not advance");
+              }
+              return page;
+            });
+    // Such an account lists in another order, so a flat mount would omit files.
+    if (!options.isHierarchical()
+        && listed.items().stream().anyMatch(BlobPage.Item::hasResourceType)) {
+      throw AzureUnderFileSystem.unexpectedHierarchy(location);
+    }
+    return listed;
   }
 
   private static String orNull(String parameter) {
@@ -214,27 +219,21 @@ final class BlobService implements AutoCloseable {
 
   private <T> T send(String action, Attempt attempt, Supplier<T> request) {
     begin(attempt.deadline());
+    int counted = 0;
     for (int retries = 0; ; retries++) {
       ATTEMPT.set(attempt);
       try {
         return request.get();
       } catch (RuntimeException e) {
         UfsException failure = failed(action, e);
-        long pauseMillis = BACKOFF.millis(retries);
-        if (failure.getCause() instanceof ErrorResponse response) {
-          pauseMillis = Math.max(pauseMillis, response.retryAfterMillis());
-        }
+        ErrorResponse response = failure.getCause() instanceof ErrorResponse cause ? cause : null;
+        boolean counts =
+            response == null || !response.isThrottling() || !options.outlastsThrottling();
         if (!failure.retryable()
             || closed
-            || retries == options.retriesMax()
-            || !attempt.deadline().retries()
-            || 2 * pauseMillis > attempt.deadline().remainingMillis()) {
-          throw failure;
-        }
-        try {
-          Thread.sleep(pauseMillis);
-        } catch (InterruptedException interrupt) {
-          Thread.currentThread().interrupt();
+            || (counts && counted++ == options.retriesMax())
+            || !RetryPause.await(
+                retries, response == null ? 0 : response.retryAfterMillis(), attempt.deadline())) {
           throw failure;
         }
       } finally {

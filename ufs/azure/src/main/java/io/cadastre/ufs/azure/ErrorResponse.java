@@ -57,6 +57,11 @@ final class ErrorResponse extends RuntimeException {
     return retryAfterMillis;
   }
 
+  /** A partition at its limit responds with ServerBusy or OperationTimedOut. */
+  boolean isThrottling() {
+    return status == 429 || code.equals("ServerBusy") || code.equals("OperationTimedOut");
+  }
+
   boolean isPassing() {
     return PASSING.contains(status);
   }

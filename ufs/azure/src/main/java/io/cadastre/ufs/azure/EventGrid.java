@@ -64,7 +64,7 @@ record EventGrid(ContainerLocation location, AzureOptions options) implements We
     }
   }
 
-  private static List<ObjectEvent> changes(Object event) {
+  private List<ObjectEvent> changes(Object event) {
     boolean cloudEvent = field(event, "specversion") != null;
     String type = text(event, cloudEvent ? "type" : "eventType");
     String name = type.startsWith(STORAGE) ? type.substring(STORAGE.length()) : "";
@@ -82,6 +82,13 @@ record EventGrid(ContainerLocation location, AzureOptions options) implements We
     boolean created = name.endsWith("Created") || name.endsWith("Renamed");
     List<ObjectEvent> changes =
         new ArrayList<>(at(account + "/" + subject.group(1), subject.group(2), created, subtree));
+    if (name.equals("BlobCreated") && isOnlyStarted(field(event, "data"))) {
+      changes.replaceAll(
+          change ->
+              change.scope() == Scope.ENTRY
+                  ? new ObjectEvent(change.bucket(), change.path(), Scope.STARTED, false)
+                  : change);
+    }
     if (name.endsWith("Renamed")) {
       Matcher source = match(BLOB_URL, field(event, "data"), "sourceUrl");
       for (String blob : spellings(source.group(2))) {
@@ -89,6 +96,15 @@ record EventGrid(ContainerLocation location, AzureOptions options) implements We
       }
     }
     return changes;
+  }
+
+  /**
+   * A flush has an event only if it closes the file, which Microsoft's SDK for Java does not. A
+   * hierarchical account also reports an asynchronous copy when it starts.
+   */
+  private boolean isOnlyStarted(Object data) {
+    Object api = field(data, "api");
+    return "CreateFile".equals(api) || ("CopyBlob".equals(api) && options.isHierarchical());
   }
 
   private static List<ObjectEvent> at(

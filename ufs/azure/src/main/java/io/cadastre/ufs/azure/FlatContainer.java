@@ -249,7 +249,7 @@ final class FlatContainer extends Container {
             .map(
                 item ->
                     item.type() == Type.FOLDER
-                        ? new Item(item.name(), Type.BLOB, item.status())
+                        ? new Item(item.name(), Type.BLOB, item.status(), false)
                         : item)
             .toList();
     return new BlobPage(items, page.marker()).asListed(!query.delimiter().isEmpty());

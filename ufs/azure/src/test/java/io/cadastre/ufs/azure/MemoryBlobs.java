@@ -11,6 +11,7 @@ import java.net.URI;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.Base64;
 import java.util.HashMap;
@@ -21,6 +22,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -51,7 +53,11 @@ public final class MemoryBlobs implements BlobServer {
     }
   }
 
-  private record Blob(int size, long version, boolean folder, Instant modified) {}
+  /** A blob's properties. Its checksum is empty if it has none. */
+  public record Blob(
+      int size, long version, boolean folder, Instant modified, String type, String checksum) {}
+
+  public volatile InstantSource clock = InstantSource.system();
 
   public final Queue<Request> requests = new ConcurrentLinkedQueue<>();
 
@@ -62,6 +68,10 @@ public final class MemoryBlobs implements BlobServer {
   public volatile Random unevenPages;
 
   public volatile boolean ignoresStart;
+
+  /** Whether a hierarchical account answers a recursive listing, whose order is not modeled. */
+  public volatile boolean listsRecursively;
+
   public volatile boolean hierarchical;
 
   /** Whether a hierarchical account sorts the directory {@code a} before {@code a-b}. */
@@ -109,15 +119,28 @@ public final class MemoryBlobs implements BlobServer {
 
   @Override
   public void put(String container, String name, byte[] content) {
+    put(container, name, content.length, "BlockBlob", UUID.nameUUIDFromBytes(content).toString());
+  }
+
+  /** Gives a blob these properties, and a new ETag and time. */
+  public void put(String container, String name, int size, String type, String checksum) {
     add(
         container,
         name,
-        new Blob(content.length, versions.incrementAndGet(), false, Instant.now()));
+        new Blob(size, versions.incrementAndGet(), false, clock.instant(), type, checksum));
+  }
+
+  /** The blobs of a container, which the caller may move and restore. */
+  public NavigableMap<String, Blob> blobs(String container) {
+    return containers.get(container);
   }
 
   @Override
   public void folder(String container, String name) {
-    add(container, name, new Blob(0, versions.incrementAndGet(), true, Instant.now()));
+    add(
+        container,
+        name,
+        new Blob(0, versions.incrementAndGet(), true, clock.instant(), "BlockBlob", ""));
   }
 
   private void add(String container, String name, Blob blob) {
@@ -167,7 +190,9 @@ public final class MemoryBlobs implements BlobServer {
       return Response.error(404, "ContainerNotFound");
     }
     String prefix = query.getOrDefault("prefix", "");
-    if (hierarchical && (!query.containsKey("delimiter") || query.containsKey("startFrom"))) {
+    if (hierarchical
+        && (!(query.containsKey("delimiter") || listsRecursively)
+            || query.containsKey("startFrom"))) {
       return Response.error(501, "NotModeled");
     }
     for (int slash = prefix.indexOf('/');
@@ -199,7 +224,12 @@ public final class MemoryBlobs implements BlobServer {
       } else {
         entries.put(
             name.substring(0, listsByName ? slash : slash + 1),
-            "<BlobPrefix>" + name(name.substring(0, slash + 1)) + "</BlobPrefix>");
+            "<BlobPrefix>"
+                + name(name.substring(0, slash + 1))
+                + (hierarchical
+                    ? "<Properties><ResourceType>directory</ResourceType></Properties>"
+                    : "")
+                + "</BlobPrefix>");
       }
     }
     return entries;
@@ -236,13 +266,19 @@ public final class MemoryBlobs implements BlobServer {
             + "</NextMarker></EnumerationResults>");
   }
 
-  private static String element(String name, Blob blob, boolean metadata) {
+  private String element(String name, Blob blob, boolean metadata) {
     return "<Blob>"
         + name(name)
         + ("<Properties><Last-Modified>"
             + new DateTimeRfc1123(blob.modified().atOffset(ZoneOffset.UTC))
             + "</Last-Modified>")
         + ("<Etag>0x8D" + blob.version() + "</Etag>")
+        + ("<BlobType>"
+            + blob.type()
+            + "</BlobType><Content-MD5>"
+            + blob.checksum()
+            + "</Content-MD5>")
+        + (hierarchical ? "<ResourceType>file</ResourceType>" : "")
         + ("<Content-Length>" + blob.size() + "</Content-Length></Properties>")
         + (metadata && blob.folder()
             ? "<Metadata><Hdi_isfolder>true</Hdi_isfolder></Metadata>"

@@ -48,7 +48,8 @@ class RequestsTest {
   private static final String SIGNATURE = "aHVzaA%2BaHVzaA%3D";
 
   private final MemoryBlobs blobs = new MemoryBlobs();
-  private final String uri = BlobServer.uri(blobs.newContainer(), "");
+  private final String container = blobs.newContainer();
+  private final String uri = BlobServer.uri(container, "");
   private final Queue<RequestCause> causes = new ConcurrentLinkedQueue<>();
 
   RequestsTest() throws IOException {}
@@ -78,12 +79,35 @@ class RequestsTest {
 
   @Test
   void aThrottledRequestIsRepeatedAndEachAttemptIsCounted() {
-    blobs.fault = request -> blobs.requests.size() < 3 ? Response.error(503, "ServerBusy") : null;
+    blobs.fault = request -> blobs.requests.size() < 5 ? Response.error(503, "ServerBusy") : null;
     try (UnderFileSystem store = open()) {
       assertThat(store.status("f", soon().withCause(RequestCause.COMMAND)))
           .isEqualTo(StoreLookup.ABSENT);
-      assertThat(store.requests().of(StoreRequests.Kind.LIST)).isEqualTo(3);
-      assertThat(causes).hasSize(3).containsOnly(RequestCause.COMMAND);
+      assertThat(store.requests().of(StoreRequests.Kind.LIST)).isEqualTo(5);
+      assertThat(causes).hasSize(5).containsOnly(RequestCause.COMMAND);
+    }
+  }
+
+  @Test
+  void theListingsShowAWrongKindOfAccountThatItsPropertiesHide() {
+    blobs.fault =
+        request ->
+            "account".equals(request.query().get("restype"))
+                ? Response.error(403, "AuthorizationPermissionMismatch")
+                : null;
+    blobs.put(container, "f", new byte[1]);
+    try (UnderFileSystem store = open(AzureOptions.HIERARCHICAL, "true")) {
+      assertThat(store.mountWarnings(false, soon()))
+          .singleElement()
+          .asString()
+          .contains("azure.hierarchical=false");
+    }
+    blobs.hierarchical = true;
+    blobs.listsRecursively = true;
+    try (UnderFileSystem store = open(AzureOptions.HIERARCHICAL, "false")) {
+      assertThat(assertThrows(UfsException.class, () -> store.checkMount(false, soon())))
+          .hasMessageContaining("azure.hierarchical=true");
+      assertThat(failure(store, soon())).hasMessageContaining("azure.hierarchical=true");
     }
   }
 
@@ -235,6 +259,7 @@ class RequestsTest {
             Optional.empty(),
             true,
             0,
+            false,
             Duration.ofSeconds(30),
             StorePrices.NONE);
     return new BlobService(

@@ -152,6 +152,11 @@ final class HdfsErrors {
     return said == failure ? Kind.UNKNOWN : Kind.REFUSED;
   }
 
+  /** Whether a full call queue has rejected the request before it was run. */
+  static boolean isThrottling(RemoteException answer) {
+    return String.valueOf(answer.getMessage()).contains("Server too busy");
+  }
+
   private static boolean isByNameNode(RemoteException answer) {
     return String.valueOf(answer.getMessage()).contains(BY_NAME_NODE);
   }

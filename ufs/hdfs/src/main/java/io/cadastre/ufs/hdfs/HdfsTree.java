@@ -2,6 +2,7 @@ package io.cadastre.ufs.hdfs;
 
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.ufs.hdfs.HdfsConnection.Change;
+import io.cadastre.ufs.spi.RetryPause;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
@@ -12,6 +13,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.hadoop.hdfs.protocol.HdfsFileStatus;
+import org.apache.hadoop.ipc.RemoteException;
 
 /** Resolves and looks up paths below the root, and explains why one was not found. Thread-safe. */
 final class HdfsTree {
@@ -106,9 +108,28 @@ final class HdfsTree {
   <T> T ask(String action, String path, StoreDeadline deadline, Request<T> request) {
     deadline.check();
     try {
-      return request.send();
+      return outlastingThrottling(false, deadline, request);
     } catch (IOException | IllegalArgumentException e) {
       throw HdfsErrors.failed(action, uriOf(path), e);
+    }
+  }
+
+  /**
+   * Without HA, Hadoop's client does not repeat a throttled request. If it has repeated a change,
+   * an earlier attempt may have taken effect, so its own limit applies.
+   */
+  private static <T> T outlastingThrottling(
+      boolean changes, StoreDeadline deadline, Request<T> request) throws IOException {
+    for (int retries = 0; ; retries++) {
+      try {
+        return request.send();
+      } catch (RemoteException e) {
+        if (!HdfsErrors.isThrottling(e)
+            || (changes && HdfsErrors.wasRepeated())
+            || !RetryPause.await(retries, 0, deadline)) {
+          throw e;
+        }
+      }
     }
   }
 
@@ -120,7 +141,7 @@ final class HdfsTree {
           nameNode -> {
             // Connecting may have taken the rest of the time.
             deadline.check();
-            return request.send(nameNode);
+            return outlastingThrottling(true, deadline, () -> request.send(nameNode));
           });
     } catch (IOException | IllegalArgumentException e) {
       if (user.isPresent() && HdfsErrors.isUnauthorized(e)) {

@@ -23,6 +23,7 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.hadoop.fs.permission.AclEntry;
 import org.apache.hadoop.fs.permission.AclStatus;
 import org.apache.hadoop.fs.permission.FsPermission;
@@ -89,6 +90,21 @@ class AnswersTest {
       assertThat(kindOf(() -> store.delete("f", null, soon()))).isEqualTo(Kind.UNKNOWN);
       changes.put("delete", () -> fail("java.io.IOException", "Not that one" + BY_NAME_NODE));
       assertThat(kindOf(() -> store.delete("f", null, soon()))).isEqualTo(Kind.REFUSED);
+    }
+  }
+
+  @Test
+  void aRequestThatAFullCallQueueRejectsIsRepeated() {
+    AtomicInteger attempts = new AtomicInteger();
+    try (UnderFileSystem store = open()) {
+      changes.put(
+          "delete",
+          () ->
+              attempts.incrementAndGet() < 3
+                  ? fail("org.apache.hadoop.ipc.RetriableException", "Server too busy")
+                  : true);
+      store.delete("f", null, soon());
+      assertThat(attempts).hasValue(3);
     }
   }
 

@@ -9,9 +9,25 @@ import java.time.Instant;
  * @param etag empty if the store does not say
  * @param modified null if the store does not say
  * @param roundsTime whether a listing may show another second
+ * @param contentId as in {@link ObjectStatus}
  */
 public record ObjectHead(
-    String key, Long size, String etag, Instant modified, String storageClass, boolean roundsTime) {
+    String key,
+    Long size,
+    String etag,
+    Instant modified,
+    String storageClass,
+    boolean roundsTime,
+    String contentId) {
+  public ObjectHead(
+      String key,
+      Long size,
+      String etag,
+      Instant modified,
+      String storageClass,
+      boolean roundsTime) {
+    this(key, size, etag, modified, storageClass, roundsTime, "");
+  }
 
   /**
    * Whether it describes the object as a listing would. A store or proxy that decompresses or
@@ -37,6 +53,6 @@ public record ObjectHead(
 
   /** The size must be known; see {@link ObjectLookup#describe}. */
   public ObjectStatus status() {
-    return new ObjectStatus(key, size, etag, modified, storageClass);
+    return new ObjectStatus(key, size, etag, modified, storageClass, contentId);
   }
 }

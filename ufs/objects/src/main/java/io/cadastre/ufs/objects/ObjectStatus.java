@@ -1,5 +1,6 @@
 package io.cadastre.ufs.objects;
 
+import io.cadastre.core.inode.Acl;
 import io.cadastre.ufs.spi.KeyNote;
 import io.cadastre.ufs.spi.UfsStatus;
 import java.time.Instant;
@@ -11,9 +12,10 @@ import java.util.Optional;
  * @param etag as the store wrote it, mostly in quotes; empty if it has none
  * @param modified to the second: lookups do not say more, listings of some stores do
  * @param storageClass empty for the usual one
+ * @param contentId see {@link UfsStatus#contentId}
  */
 public record ObjectStatus(
-    String key, long size, String etag, Instant modified, String storageClass) {
+    String key, long size, String etag, Instant modified, String storageClass, String contentId) {
   /** What is shown as permissions; the store has none of this kind. */
   private static final int FILE_MODE = 0644;
 
@@ -22,8 +24,16 @@ public record ObjectStatus(
   /** Bounds the journal record of a marker. An ETag of AWS has at most 40 characters. */
   private static final int MAX_SERVED_ETAG = 80;
 
+  public ObjectStatus {
+    contentId = contentId.length() > LONGEST_ETAG ? "" : contentId;
+  }
+
+  public ObjectStatus(String key, long size, String etag, Instant modified, String storageClass) {
+    this(key, size, etag, modified, storageClass, "");
+  }
+
   public ObjectStatus withKey(String other) {
-    return new ObjectStatus(other, size, etag, modified, storageClass);
+    return new ObjectStatus(other, size, etag, modified, storageClass, contentId);
   }
 
   /** The etag that a request may insist on; null if there is none. */
@@ -60,7 +70,17 @@ public record ObjectStatus(
   public UfsStatus toFile(String name) {
     long mtimeMillis = modified == null ? 0 : modified.getEpochSecond() * 1_000;
     return new UfsStatus(
-        name, UfsStatus.Kind.FILE, size, mtimeMillis, "", "", FILE_MODE, fingerprint(), "");
+        name,
+        UfsStatus.Kind.FILE,
+        size,
+        mtimeMillis,
+        "",
+        "",
+        FILE_MODE,
+        fingerprint(),
+        "",
+        Acl.NONE,
+        contentId);
   }
 
   /**

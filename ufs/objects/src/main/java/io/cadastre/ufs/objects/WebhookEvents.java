@@ -85,6 +85,14 @@ public final class WebhookEvents implements StoreEvents {
     return changes.isEmpty() ? CompletableFuture.completedFuture(null) : add(changes);
   }
 
+  @Override
+  public List<Change> parse(String notification) {
+    return sender.read(notification).stream()
+        .filter(this::isMounted)
+        .map(event -> event.in(realm))
+        .toList();
+  }
+
   /** A rename or a delete of a real directory above the mount's root changes the whole mount. */
   private ObjectEvent withinMount(ObjectEvent told) {
     return told.scope() == Scope.SUBTREE && UfsPath.isPrefix(told.path(), prefix)

@@ -119,6 +119,7 @@ final class ListPageParser {
     String etag = "";
     Instant modified = null;
     String storageClass = "";
+    String generation = "";
     for (String name = elements.nextChild(); name != null; name = elements.nextChild()) {
       switch (name) {
         case "Key" -> {
@@ -131,6 +132,7 @@ final class ListPageParser {
         case "ETag" -> etag = elements.text();
         case "LastModified" -> modified = time(elements.text());
         case "StorageClass" -> storageClass = elements.text();
+        case "Generation" -> generation = elements.text();
         default -> elements.skip();
       }
     }
@@ -140,7 +142,7 @@ final class ListPageParser {
     if (size < 0) {
       throw malformed("the object '" + key + "' has no valid size");
     }
-    objects.add(new ObjectStatus(key, size, etag, modified, storageClass));
+    objects.add(new ObjectStatus(key, size, etag, modified, storageClass, generation));
   }
 
   private void commonPrefix() throws XMLStreamException {

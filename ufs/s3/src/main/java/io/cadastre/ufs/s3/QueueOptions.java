@@ -84,9 +84,14 @@ public record QueueOptions(String url, URI endpoint, Optional<String> region) {
     Matcher arn = ARN.matcher(text);
     String url = text;
     if (arn.matches()) {
-      String suffix = arn.group(1).equals("aws-cn") ? ".cn" : "";
+      String suffix =
+          switch (arn.group(1)) {
+            case "aws-cn" -> "com.cn";
+            case "aws-eusc" -> "eu";
+            default -> "com";
+          };
       url =
-          "https://sqs.%s.amazonaws.com%s/%s/%s"
+          "https://sqs.%s.amazonaws.%s/%s/%s"
               .formatted(arn.group(2), suffix, arn.group(3), arn.group(4));
     }
     try {

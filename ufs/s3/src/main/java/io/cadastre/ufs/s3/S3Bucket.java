@@ -12,6 +12,7 @@ import io.cadastre.ufs.objects.ObjectStore;
 import io.cadastre.ufs.s3.RequestMeter.Attempts;
 import io.cadastre.ufs.s3.request.DirectHeads;
 import io.cadastre.ufs.spi.RequestCause;
+import io.cadastre.ufs.spi.RetryPause;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StoreRequests;
 import io.cadastre.ufs.spi.UfsException;
@@ -30,6 +31,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.core.exception.SdkClientException;
@@ -287,7 +289,8 @@ public final class S3Bucket implements ObjectStore, AutoCloseable {
         Objects.toString(response.eTag(), ""),
         response.lastModified(),
         Objects.toString(response.storageClassAsString(), ""),
-        response.sdkHttpResponse().firstMatchingHeader(SWIFT_HEADER).isPresent());
+        response.sdkHttpResponse().firstMatchingHeader(SWIFT_HEADER).isPresent(),
+        response.sdkHttpResponse().firstMatchingHeader("x-goog-generation").orElse(""));
   }
 
   @Override
@@ -565,7 +568,7 @@ public final class S3Bucket implements ObjectStore, AutoCloseable {
     }
     Attempts attempts = new Attempts(deadline.cause());
     try {
-      return request.apply(limits(deadline, attempts));
+      return outlastingThrottling(request, deadline, attempts);
     } catch (SdkException | IllegalStateException e) {
       if (closed) {
         throw S3Errors.failed(changes ? Kind.UNKNOWN : Kind.UNAVAILABLE, action, uri(key), e);
@@ -578,6 +581,25 @@ public final class S3Bucket implements ObjectStore, AutoCloseable {
       // Only changes have conditions.
       boolean unclear = changes ? attempts.ambiguous() : kind == Kind.PRECONDITION;
       throw S3Errors.failed(unclear ? Kind.UNKNOWN : kind, action, uri(key), e);
+    }
+  }
+
+  /** The SDK counts its retries, so this method sends the further ones. */
+  private <T> T outlastingThrottling(
+      Function<AwsRequestOverrideConfiguration, T> request,
+      StoreDeadline deadline,
+      Attempts attempts) {
+    for (int more = 0; ; more++) {
+      try {
+        return request.apply(limits(more == 0 ? deadline : deadline.withRetries(false), attempts));
+      } catch (AwsServiceException e) {
+        if (!options.outlastsThrottling()
+            || !S3Errors.isThrottling(e)
+            || closed
+            || !RetryPause.await(options.retriesMax() + more, 0, deadline)) {
+          throw e;
+        }
+      }
     }
   }
 

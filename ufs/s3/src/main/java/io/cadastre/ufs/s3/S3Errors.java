@@ -13,6 +13,7 @@ import software.amazon.awssdk.core.exception.AbortedException;
 import software.amazon.awssdk.core.exception.ApiCallAttemptTimeoutException;
 import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.http.HttpStatusCode;
 
 /**
  * The one table from what the SDK throws to kinds. What is not in it is UNKNOWN, which is always
@@ -114,6 +115,16 @@ public final class S3Errors {
   /** Whether the store itself, and no proxy, has responded that the request rate is too high. */
   static boolean isSlowDown(RuntimeException failure) {
     return failure instanceof AwsServiceException e && code(e).equals("SlowDown");
+  }
+
+  /**
+   * The response to a HEAD has no error code, so only its request ID shows that the store is up.
+   */
+  static boolean isThrottling(AwsServiceException failure) {
+    return failure.isThrottlingException()
+        || (failure.statusCode() == HttpStatusCode.SERVICE_UNAVAILABLE
+            && code(failure).isEmpty()
+            && failure.requestId() != null);
   }
 
   /** For a change that reads the store again when it is repeated. */

@@ -35,6 +35,7 @@ import java.util.regex.Pattern;
  * @param credentials how requests are signed
  * @param caFile certificates that are trusted instead of the JVM's, PEM
  * @param retriesMax retries of one request, after the first attempt
+ * @param outlastsThrottling whether a throttled request is repeated beyond that, until its deadline
  * @param connectionsMax most connections at once
  * @param requestTimeout of one attempt
  * @param singleCopyMaxBytes larger objects are copied in parts
@@ -56,6 +57,7 @@ public record S3Options(
     Credentials credentials,
     Optional<Path> caFile,
     int retriesMax,
+    boolean outlastsThrottling,
     int connectionsMax,
     Duration connectTimeout,
     Duration requestTimeout,
@@ -178,6 +180,7 @@ public record S3Options(
         credentials(settings),
         settings.option(CA_FILE).map(Path::of),
         number(settings, RETRIES_MAX, 0, 20, 5),
+        settings.option(RETRIES_MAX).isEmpty(),
         number(settings, CONNECTIONS_MAX, 1, 1_000, 64),
         value(settings, CONNECT_TIMEOUT, TIMEOUTS, "5s"),
         value(settings, REQUEST_TIMEOUT, TIMEOUTS, "30s"),
@@ -363,6 +366,7 @@ public record S3Options(
         credentials,
         caFile,
         retriesMax,
+        outlastsThrottling,
         connectionsMax,
         connectTimeout,
         requestTimeout,

@@ -66,10 +66,10 @@ class FaultsTest {
 
   @Test
   void aBusyStoreIsAskedAgain() {
-    proxy.on(request -> true).times(3).busy();
+    proxy.on(request -> true).times(6).busy();
     StoreRequests before = store.requests();
     assertThat(store.status("f", soon())).isEqualTo(StoreLookup.ABSENT);
-    assertThat(store.requests().since(before).of(Kind.LIST)).isEqualTo(4);
+    assertThat(store.requests().since(before).of(Kind.LIST)).isEqualTo(7);
     proxy.on(request -> request.method().equals("PUT")).times(2).busy();
     store.createFile("f", UfsAttributes.NONE, soon());
     assertThat(server.objects.keys(S3Server.BUCKET)).containsExactly("root/f");

@@ -158,6 +158,11 @@ public final class MemoryBucket {
     objects.set(key, null, null);
   }
 
+  /** Makes an earlier version current again, as the removal of a delete marker does. */
+  public synchronized void undelete(String key, StoredObject version) {
+    objects.set(key, version, null);
+  }
+
   public synchronized void annotate(String key, String name, String text) {
     objects.update(key, old -> old.withAnnotation(name, text));
   }

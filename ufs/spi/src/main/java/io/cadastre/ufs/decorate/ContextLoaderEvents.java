@@ -2,6 +2,7 @@ package io.cadastre.ufs.decorate;
 
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StoreEvents;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -60,6 +61,11 @@ public final class ContextLoaderEvents implements StoreEvents {
   @Override
   public CompletableFuture<Void> push(String notification) {
     return ContextLoader.within(loader, () -> events.push(notification));
+  }
+
+  @Override
+  public List<Change> parse(String notification) {
+    return ContextLoader.within(loader, () -> events.parse(notification));
   }
 
   @Override

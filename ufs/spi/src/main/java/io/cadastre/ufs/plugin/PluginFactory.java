@@ -9,6 +9,7 @@ import io.cadastre.ufs.decorate.ContextLoaderUnderFileSystem;
 import io.cadastre.ufs.spi.CheckRun;
 import io.cadastre.ufs.spi.StoreEvents;
 import io.cadastre.ufs.spi.StoreKind;
+import io.cadastre.ufs.spi.StoreTraits;
 import io.cadastre.ufs.spi.UfsFiles;
 import io.cadastre.ufs.spi.UfsLocation;
 import io.cadastre.ufs.spi.UfsSettings;
@@ -100,6 +101,11 @@ final class PluginFactory implements UnderFileSystemFactory {
     Loaded found = load();
     return ContextLoader.within(
         found.loader, () -> linked(() -> found.factory.accessPolicy(location, settings, writable)));
+  }
+
+  @Override
+  public StoreTraits traits(UfsLocation location) {
+    return load().factory.traits(location);
   }
 
   @Override

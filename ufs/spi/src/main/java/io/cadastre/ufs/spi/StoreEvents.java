@@ -34,7 +34,12 @@ public interface StoreEvents extends AutoCloseable {
      * The directory at the place, and any of its entries. This is for a change of an entry that has
      * no valid name.
      */
-    ENTRIES
+    ENTRIES,
+    /**
+     * The file at the place, whose write has only started, and may end without an event. The master
+     * looks the file up again until it has its contents.
+     */
+    STARTED
   }
 
   /**
@@ -133,6 +138,16 @@ public interface StoreEvents extends AutoCloseable {
    */
   default CompletableFuture<Void> push(String notification) {
     throw new MetadataException(ErrorCode.UNSUPPORTED, name() + " has no webhook");
+  }
+
+  /**
+   * Returns the changes that a notification names, without accepting it. Called after a {@link
+   * #next}, by its thread. No I/O.
+   *
+   * @throws MetadataException INVALID_ARGUMENT if it is malformed
+   */
+  default List<Change> parse(String notification) {
+    return List.of();
   }
 
   @Override

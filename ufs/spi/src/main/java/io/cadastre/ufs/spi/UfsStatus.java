@@ -22,6 +22,9 @@ import java.util.Objects;
  * @param acl what the entry's ACL adds to the mode, whose group bits are then the mask. It is
  *     {@link Acl#unreadable} if the entry has an ACL, or may have one, that could not be read. The
  *     fingerprint need not change with it
+ * @param contentId for a store in which a change of metadata alone alters a file's fingerprint or
+ *     time: text of at most 256 characters that stays equal then, and differs for other contents.
+ *     Otherwise empty
  */
 public record UfsStatus(
     String name,
@@ -33,7 +36,8 @@ public record UfsStatus(
     int mode,
     String fingerprint,
     String linkTarget,
-    Acl acl) {
+    Acl acl,
+    String contentId) {
 
   private static final int IMPLIED_MODE = 0755;
 
@@ -52,9 +56,25 @@ public record UfsStatus(
     Objects.requireNonNull(fingerprint, "fingerprint");
     Objects.requireNonNull(linkTarget, "linkTarget");
     Objects.requireNonNull(acl, "acl");
+    Objects.requireNonNull(contentId, "contentId");
     if (size < 0 || mode < 0 || mode > 07777) {
       throw new IllegalArgumentException("size " + size + ", mode " + mode + " of " + name);
     }
+  }
+
+  /** The status of an entry without a content id. */
+  public UfsStatus(
+      String name,
+      Kind kind,
+      long size,
+      long mtimeMillis,
+      String owner,
+      String group,
+      int mode,
+      String fingerprint,
+      String linkTarget,
+      Acl acl) {
+    this(name, kind, size, mtimeMillis, owner, group, mode, fingerprint, linkTarget, acl, "");
   }
 
   /** The status of an entry without an ACL. */
@@ -82,7 +102,17 @@ public record UfsStatus(
     return newAcl.equals(acl)
         ? this
         : new UfsStatus(
-            name, kind, size, mtimeMillis, owner, group, mode, fingerprint, linkTarget, newAcl);
+            name,
+            kind,
+            size,
+            mtimeMillis,
+            owner,
+            group,
+            mode,
+            fingerprint,
+            linkTarget,
+            newAcl,
+            contentId);
   }
 
   /** Removes the ACL, and narrows the mode so that nobody gains access. */
@@ -92,7 +122,17 @@ public record UfsStatus(
     }
     int narrowed = acl.modeWithout(mode);
     return new UfsStatus(
-        name, kind, size, mtimeMillis, owner, group, narrowed, fingerprint, linkTarget);
+        name,
+        kind,
+        size,
+        mtimeMillis,
+        owner,
+        group,
+        narrowed,
+        fingerprint,
+        linkTarget,
+        Acl.NONE,
+        contentId);
   }
 
   public boolean isDirectory() {

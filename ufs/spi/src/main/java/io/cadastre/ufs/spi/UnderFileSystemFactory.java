@@ -33,8 +33,18 @@ public interface UnderFileSystemFactory {
   }
 
   /**
+   * Returns the traits of the store at a location. No I/O. The default has this factory's {@link
+   * #kind} and {@link #secretOptions}.
+   */
+  default StoreTraits traits(UfsLocation location) {
+    return StoreTraits.of(kind(), secretOptions());
+  }
+
+  /**
    * Opens the store at a location. It must validate all settings, and reject unknown ones. It must
    * not require the store to be reachable, because a master has to start during a store's outage.
+   * The name of an option that takes a duration must end with {@code .timeout} or {@code
+   * .interval}, because clients warn of a missing unit without loading the store.
    *
    * @throws MetadataException INVALID_ARGUMENT for an invalid option or location
    */

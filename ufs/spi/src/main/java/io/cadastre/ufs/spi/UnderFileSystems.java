@@ -115,7 +115,13 @@ public final class UnderFileSystems {
 
   /** See {@link UnderFileSystemFactory#kind}. */
   public StoreKind kind(String uri) {
-    return factory(UfsLocation.parse(uri)).kind();
+    return traits(uri).kind();
+  }
+
+  /** See {@link UnderFileSystemFactory#traits}. */
+  public StoreTraits traits(String uri) {
+    UfsLocation location = UfsLocation.parse(uri);
+    return factory(location).traits(location);
   }
 
   /** See {@link UnderFileSystemFactory#contentOf}. */

@@ -1,6 +1,7 @@
 package io.cadastre.ufs.testing;
 
 import io.cadastre.core.inode.Acl;
+import io.cadastre.ufs.spi.StoreTraits;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
 import io.cadastre.ufs.spi.UfsPath;
@@ -8,6 +9,7 @@ import io.cadastre.ufs.spi.UfsStatus;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -30,6 +32,7 @@ public final class MemoryStore {
   private final MemoryEvents events;
   private final Map<StoreOperation, LongAdder> requests = new EnumMap<>(StoreOperation.class);
   private final Node top;
+  private volatile StoreTraits traits;
   // Guarded by this.
   private LongSupplier clockMillis = System::currentTimeMillis;
   private long lastInode;
@@ -136,6 +139,16 @@ public final class MemoryStore {
   public synchronized MemoryStore setStepEntries(int entries) {
     stepEntries = entries;
     return this;
+  }
+
+  /** Sets what its factory declares. Call it before the store is mounted. */
+  public MemoryStore setTraits(StoreTraits declared) {
+    traits = declared;
+    return this;
+  }
+
+  static Optional<StoreTraits> traitsOf(String name) {
+    return Optional.ofNullable(BY_NAME.get(name)).map(store -> store.traits);
   }
 
   synchronized int stepEntries() {

@@ -2,6 +2,7 @@ package io.cadastre.ufs.testing;
 
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.ufs.spi.StoreEvents;
+import io.cadastre.ufs.spi.StoreTraits;
 import io.cadastre.ufs.spi.UfsLocation;
 import io.cadastre.ufs.spi.UfsSettings;
 import io.cadastre.ufs.spi.UnderFileSystem;
@@ -25,6 +26,12 @@ public final class MemoryUnderFileSystemFactory implements UnderFileSystemFactor
   @Override
   public Set<String> schemes() {
     return Set.of(SCHEME);
+  }
+
+  @Override
+  public StoreTraits traits(UfsLocation location) {
+    return MemoryStore.traitsOf(location.authority())
+        .orElseGet(() -> UnderFileSystemFactory.super.traits(location));
   }
 
   @Override

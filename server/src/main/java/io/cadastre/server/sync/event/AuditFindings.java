@@ -1,7 +1,7 @@
 package io.cadastre.server.sync.event;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.cadastre.core.api.proto.Difference;
+import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.memory.MemoryPool;
 import io.cadastre.core.mount.MountResolution;
@@ -9,9 +9,6 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.record.proto.StoreChanged;
-import io.cadastre.journal.store.Family;
-import io.cadastre.journal.store.KeyLayout;
-import io.cadastre.journal.store.RowCursor;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.sync.compare.EntryCounter;
 import io.cadastre.server.sync.freshness.Freshness;
@@ -19,17 +16,17 @@ import io.cadastre.server.sync.run.DifferenceListener;
 import io.cadastre.server.sync.service.SyncService;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.ufs.spi.StorePlace;
-import io.cadastre.ufs.spi.UfsPath;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.NavigableMap;
+import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 
 /**
- * Collects, in bounded memory, the differences of one audit that no event has reported and that a
- * read would show. Thread-safe: the threads of the comparison add, and the reader takes the result.
+ * Collects, in bounded memory, the paths at which an audit has found a read to be wrong, so that
+ * they can be invalidated. Thread-safe: the threads of the comparison add, and the reader takes the
+ * result.
  */
-final class MissedChanges implements DifferenceListener {
+final class AuditFindings implements DifferenceListener {
   /** If more changes are missed, the mounts are invalidated as a whole. */
   static final int MAX_CHANGES = 10_000;
 
@@ -42,33 +39,28 @@ final class MissedChanges implements DifferenceListener {
    *
    * @param changes those that were missed; only some of them if there are too many
    * @param everything whether the mounts must be invalidated as a whole instead
-   * @param isFailure whether every kind of source would have reported one of them
    */
-  record Result(List<StoreChanged> changes, boolean everything, boolean isFailure) {}
+  record Result(List<StoreChanged> changes, boolean everything) {}
 
   /**
    * @param lost whether the store no longer has what the namespace has at the path
+   * @param version of the namespace's entry when the difference was found
    */
-  private record Candidate(
-      NamespacePath path, StoreChanged change, boolean lost, boolean needsEvent) {}
+  private record Candidate(NamespacePath path, StoreChanged change, boolean lost, long version) {}
 
   private final Leadership leadership;
   private final Freshness freshness;
   private final long guardCount;
-  private final long beginIndex;
   private final MemoryPool.Account memory;
-  // By key(). Guarded by this.
-  private final NavigableMap<String, Candidate> candidates = new TreeMap<>();
+  // Guarded by this.
+  private final Map<NamespacePath, Candidate> candidates = new LinkedHashMap<>();
   private volatile boolean overflowed;
 
-  MissedChanges(Leadership leadership, SyncService sync) {
+  AuditFindings(Leadership leadership, SyncService sync) {
     this.leadership = leadership;
     this.freshness = sync.freshness(leadership);
     this.guardCount = sync.settings().guard().count();
     this.memory = sync.settings().runMemory().openFair();
-    try (AppliedView view = leadership.view()) {
-      this.beginIndex = view.stateIndex();
-    }
   }
 
   @Override
@@ -91,7 +83,7 @@ final class MissedChanges implements DifferenceListener {
         && difference.getFieldsList().stream().allMatch(field -> TIMES.contains(field.getName()));
   }
 
-  private static Candidate candidate(AppliedView view, NamespacePath path, Difference difference) {
+  private Candidate candidate(AppliedView view, NamespacePath path, Difference difference) {
     MountResolution on = view.mounts().resolve(path).orElseThrow();
     PutMount row = view.storedMount(on.mount().mountId());
     StorePlace place =
@@ -101,24 +93,33 @@ final class MissedChanges implements DifferenceListener {
     boolean below =
         kind != Difference.Kind.CHANGED && difference.getInStore() == InodeKind.DIRECTORY;
     boolean lost = kind == Difference.Kind.ONLY_IN_NAMESPACE || kind == Difference.Kind.OTHER_KIND;
-    return new Candidate(
-        path,
-        InvalidationWriter.changed(place, below),
-        lost,
-        kind != Difference.Kind.CHANGED
-            || difference.getFieldsList().stream()
-                .anyMatch(field -> field.getName().equals("modified")));
+    return new Candidate(path, InvalidationWriter.changed(place, below), lost, version(view, path));
+  }
+
+  /**
+   * 0 for a missing entry. A directory's row also changes with its entries, so its id stands for
+   * it.
+   */
+  private long version(AppliedView view, NamespacePath path) {
+    return freshness
+        .rules()
+        .resolve(view, path)
+        .filter(Resolution::exists)
+        .map(
+            found ->
+                InodeRow.isDirectory(found.row()) ? -found.id() : InodeRow.changeIndex(found.row()))
+        .orElse(0L);
   }
 
   private synchronized void add(AppliedView view, Candidate candidate) {
     if (overflowed) {
       return;
     }
-    candidates.put(key(candidate.change().getRealm(), candidate.change().getPath()), candidate);
+    candidates.put(candidate.path(), candidate);
     // In a busy store most candidates are changes whose events are still on their way.
     if (candidates.size() >= 2 * MAX_CHANGES || !memory.tryReserve(CANDIDATE_BYTES)) {
       int held = candidates.size();
-      removeReported(view);
+      removeCorrected(view);
       overflowed = candidates.size() > held / 2;
       memory.release((long) (held - candidates.size()) * CANDIDATE_BYTES);
     }
@@ -142,15 +143,12 @@ final class MissedChanges implements DifferenceListener {
    */
   synchronized Result result() {
     try (AppliedView view = leadership.view()) {
-      removeReported(view);
+      removeCorrected(view);
       List<NamespacePath> lost =
           candidates.values().stream().filter(Candidate::lost).map(Candidate::path).toList();
       return new Result(
-          candidates.values().stream().map(Candidate::change).toList(),
-          overflowed || candidates.size() > MAX_CHANGES || exceedGuardCount(view, lost),
-          // If the log was trimmed meanwhile, a candidate's event may have been in it.
-          view.changesFrom() <= beginIndex + 1
-              && candidates.values().stream().anyMatch(Candidate::needsEvent));
+          candidates.values().stream().map(Candidate::change).distinct().toList(),
+          overflowed || candidates.size() > MAX_CHANGES || exceedGuardCount(view, lost));
     }
   }
 
@@ -168,30 +166,13 @@ final class MissedChanges implements DifferenceListener {
     return entries > guardCount;
   }
 
-  private void removeReported(AppliedView view) {
-    candidates.values().removeIf(candidate -> !freshness.isAnswered(view, candidate.path()));
-    // A path that was reported meanwhile may have been compared since, and is valid again.
-    try (RowCursor rows = view.scan(Family.CHANGES, KeyLayout.change(beginIndex, 0), null)) {
-      for (; rows.valid() && !candidates.isEmpty(); rows.next()) {
-        remove(StoreChanged.parseFrom(rows.value()));
-      }
-    } catch (InvalidProtocolBufferException e) {
-      throw InvalidationWriter.corrupt(e);
-    }
-  }
-
-  private void remove(StoreChanged reported) {
-    for (String path = reported.getPath(); !path.isEmpty(); path = UfsPath.parent(path)) {
-      candidates.remove(key(reported.getRealm(), path));
-    }
-    if (reported.getBelow()) {
-      String top = key(reported.getRealm(), reported.getPath());
-      candidates.subMap(top + '/', top + (char) ('/' + 1)).clear();
-    }
-  }
-
-  /** The keys of all places below a place begin with its key and a slash. */
-  private static String key(String realm, String path) {
-    return realm + '\0' + (path.isEmpty() ? "" : "/" + path);
+  /** Forgets the paths that have been invalidated or synced since. */
+  private void removeCorrected(AppliedView view) {
+    candidates
+        .values()
+        .removeIf(
+            found ->
+                !freshness.isAnswered(view, found.path())
+                    || version(view, found.path()) != found.version());
   }
 }

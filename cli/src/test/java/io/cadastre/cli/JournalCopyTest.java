@@ -95,4 +95,11 @@ class JournalCopyTest {
     assertThat(result.exit()).isEqualTo(2);
     assertThat(copy).isEmptyDirectory();
   }
+
+  @Test
+  void aLinkIntoTheSourceIsRefused() throws IOException {
+    Files.createSymbolicLink(
+        directory.resolve("link"), Files.createDirectory(copy.resolve("inner")));
+    assertThat(journal("copy --from COPY --to HOME/link").err()).contains("is part of the source");
+  }
 }

@@ -7,6 +7,8 @@ import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.cli.format.TimeText;
 import io.cadastre.core.repository.ObjectLock;
 import io.cadastre.core.repository.RepositoryUris;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -148,12 +150,21 @@ final class JournalCopyCommand extends CliCommand {
 
   /** Two sites may have buckets of the same name. */
   private static void requireSeparate(BackupTools.Place source, BackupTools.Place copy) {
-    if (RepositoryUris.isWithin(copy.uri(), source.uri())
+    if (RepositoryUris.isWithin(withoutLinks(copy.uri()), withoutLinks(source.uri()))
         && Objects.equals(source.options().get("s3.endpoint"), copy.options().get("s3.endpoint"))) {
       throw CliFailure.usage(
           "--to: "
               + copy.uri()
               + " is part of the source; choose a place that the masters cannot write");
+    }
+  }
+
+  private static String withoutLinks(String uri) {
+    try {
+      return uri.startsWith("/") ? Path.of(uri).toRealPath().toString() : uri;
+    } catch (IOException e) {
+      // The run reports a directory that it cannot read.
+      return uri;
     }
   }
 }

@@ -58,6 +58,10 @@ final class BackupCopier {
   private void copy(String id, RepositoryFiles.Entry manifest) throws IOException {
     String file = Backup.directory(folder, id) + "/" + manifest.name();
     Optional<CopiedFolder.Arrival> known = held.find(id);
+    if (known.isPresent() && known.get().manifest().equals(manifest)) {
+      // Even the modification times are equal, so this may be one file.
+      transfer.requireSeparate();
+    }
     if (known.isPresent() && !known.get().manifest().name().equals(manifest.name())) {
       throw transfer.refused(file, "differs from the manifest that was copied earlier");
     }

@@ -1,11 +1,13 @@
 package io.cadastre.journal.backup;
 
+import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.repository.ObjectLock;
 import io.cadastre.core.repository.RepositoryFiles;
 import io.cadastre.journal.snapshot.Sha256;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -29,11 +31,35 @@ final class CopyTransfer {
   final AtomicLong logFiles = new AtomicLong();
   final AtomicLong bytes = new AtomicLong();
   private final Optional<ObjectLock> lock;
+  private boolean isSeparate;
 
   CopyTransfer(RepositoryFiles source, RepositoryFiles copy, Optional<ObjectLock> lock) {
     this.source = source;
     this.copy = copy;
     this.lock = lock;
+  }
+
+  /**
+   * Fails if a new file of the copy appears in the source. Names cannot show that, because a store
+   * may have several endpoints or mount points. The next run removes the probe of a killed one.
+   */
+  synchronized void requireSeparate() throws IOException {
+    if (isSeparate) {
+      return;
+    }
+    String probe = RepositoryCopy.LOCKS + "/probe-" + UUID.randomUUID();
+    copy.create(probe, new byte[0]);
+    try {
+      isSeparate = ChunkFiles.entry(source, probe).isEmpty();
+    } finally {
+      copy.delete(probe);
+    }
+    if (!isSeparate) {
+      throw MetadataException.invalid(
+          "repository",
+          copy.place("")
+              + " is the source under another name; choose a place that the masters cannot write");
+    }
   }
 
   /** Reads and verifies a file of the source; empty if the file is gone. */

@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * a backup can reuse any chunk, and most runs extend no lock.
  */
 public final class RepositoryCopy {
-  private static final String LOCKS = "copy-locks";
+  static final String LOCKS = "copy-locks";
 
   /**
    * @param keep the copy's retention period

@@ -237,4 +237,25 @@ class RepositoryCopyTest {
     source.files.delete(chunk());
     assertThat(copyOn(2).problems()).last().asString().contains("of the copy is unusable");
   }
+
+  @Test
+  void aCopyOntoItsSourceIsRefusedAndDeletesNothing() throws IOException {
+    for (int day : List.of(1, 2, 3, 4, 50)) {
+      Files.setLastModifiedTime(
+          source.manifest(source.add(source.day(day), 200 + day)),
+          FileTime.fromMillis(source.day(day)));
+    }
+    assertThatThrownBy(() -> run(source.files, new DirectoryFiles(source.root), 50, false))
+        .hasMessageContaining("under another name");
+    assertThat(ids(source.files)).hasSize(6);
+  }
+
+  @Test
+  void aCopyWithTheModificationTimesOfItsSourceIsAccepted() throws IOException {
+    copyOn(0);
+    Files.setLastModifiedTime(
+        source.manifest(source.first.id()), FileTime.fromMillis(source.day(0)));
+    assertThat(copyOn(1).problems()).isEmpty();
+    assertThat(copy.list(RepositoryCopy.LOCKS)).isEmpty();
+  }
 }

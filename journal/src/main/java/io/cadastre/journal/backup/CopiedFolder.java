@@ -8,8 +8,10 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The backups in one folder of a copy, with their retention and age. An intruder at the source can
@@ -28,9 +30,10 @@ final class CopiedFolder {
     }
   }
 
+  private static final Comparator<Arrival> BY_STATE =
+      Comparator.comparing(arrival -> arrival.backup().id(), BackupOrder.IDS);
   private static final Comparator<Arrival> BY_ARRIVAL =
-      Comparator.comparingLong(Arrival::millis)
-          .thenComparing(arrival -> arrival.backup().id(), BackupOrder.IDS);
+      Comparator.comparingLong(Arrival::millis).thenComparing(BY_STATE);
 
   private final RepositoryFiles files;
   private final String name;
@@ -107,12 +110,14 @@ final class CopiedFolder {
     // The clocks of this host and of the store must both say that the period has passed.
     long now = latestFirst.isEmpty() ? 0 : Math.min(nowMillis, latestFirst.get(0).millis());
     List<Backup> expired = new ArrayList<>();
-    int replacements = 0;
+    NavigableSet<String> settled = new TreeSet<>(BackupOrder.IDS);
     for (Arrival arrival : latestFirst) {
+      // Older states can arrive later, for example after the period is raised.
+      int replacements = settled.tailSet(arrival.backup().id(), false).size();
       if (replacements >= Pruning.LEAST_KEPT && arrival.backup().state() != Backup.State.NEWER) {
         expired.add(0, arrival.backup());
       } else if (arrival.millis() <= now - keep.toMillis() && arrival.canReplaceOthers()) {
-        replacements++;
+        settled.add(arrival.backup().id());
       }
     }
     if (!expired.isEmpty()) {
@@ -133,8 +138,11 @@ final class CopiedFolder {
       points.merge(arrival.backup().clusterId(), Math.min(created, arrival.millis()), Math::max);
     }
     if (!whole.isEmpty()) {
-      Backup latest = Collections.max(whole, BY_ARRIVAL).backup();
-      points.merge(latest.clusterId(), logEndMillis(latest.manifest().source()), Math::max);
+      Backup last = Collections.max(whole, BY_ARRIVAL).backup();
+      Backup newest = Collections.max(whole, BY_STATE).backup();
+      for (Backup backup : last.equals(newest) ? List.of(last) : List.of(last, newest)) {
+        points.merge(backup.clusterId(), logEndMillis(backup.manifest().source()), Math::max);
+      }
     }
     return points;
   }

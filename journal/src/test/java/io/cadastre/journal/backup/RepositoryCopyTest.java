@@ -258,4 +258,18 @@ class RepositoryCopyTest {
     assertThat(copyOn(1).problems()).isEmpty();
     assertThat(copy.list(RepositoryCopy.LOCKS)).isEmpty();
   }
+
+  @Test
+  void olderStatesThatArriveLateDoNotReplaceANewerOne() throws IOException {
+    source.add(source.day(4), 300);
+    source.repository().archive(source.first).write(List.of(), 301, source.day(5), Era.FIRST);
+    copyOn(5);
+    for (int day : List.of(1, 2, 3)) {
+      source.add(source.day(day), 200 + day);
+    }
+    RepositoryCopy.Result late = copyOn(6);
+    source.add(source.day(30), 400);
+    assertThat(copyOn(30).deleted()).containsExactly(source.first.id());
+    assertThat(late.recoveryPoints().values()).containsExactly(source.day(5));
+  }
 }

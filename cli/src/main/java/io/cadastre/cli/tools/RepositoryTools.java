@@ -318,6 +318,7 @@ final class RepositoryTools implements BackupTools {
               .verify(moment.backup(), point(moment));
     }
     List<String> lines = new ArrayList<>(summary(restorePlan));
+    lines.addAll(epochWarning(repository, moment, restorePlan));
     lines.addAll(gapWarning(repository, moment, restorePlan));
     lines.add("The whole backup was read and is intact.");
     return new Report(lines, json(restorePlan).put("verified", true));
@@ -343,6 +344,7 @@ final class RepositoryTools implements BackupTools {
                     point(moment),
                     new JournalRestore.Target(
                         target.storageDir(), target.node(), target.groupId(), target.takeOver())));
+    caveat.addAll(epochWarning(repository, moment, preview.restorePlan()));
     caveat.addAll(gapWarning(repository, moment, preview.restorePlan()));
     return new Restore() {
       @Override
@@ -411,6 +413,22 @@ final class RepositoryTools implements BackupTools {
         plan.millis(),
         () -> endsAtGap(place, plan),
         restore);
+  }
+
+  private static List<String> epochWarning(Place place, Moment moment, RestorePlan plan) {
+    if (!moment.backup().isEmpty()) {
+      return List.of();
+    }
+    try (RepositoryFiles files = open(place)) {
+      return new Repository(files)
+          .undoneBefore(plan.backup()).stream()
+              .map(
+                  undone ->
+                      "Warning: a higher epoch has only earlier backups, and is not restored."
+                          + " If its recovery was not undone, pass --backup "
+                          + undone.id())
+              .toList();
+    }
   }
 
   private static List<String> gapWarning(Place place, Moment moment, RestorePlan plan) {

@@ -28,7 +28,7 @@ public final class BackupOrder {
   /**
    * Sorts by {@link #IDS}, with one exception. An epoch resumes when a recovery is undone, and its
    * later backups then follow those of the undone epoch. Only dates show that, so {@link
-   * Repository#requireOneEnd} refuses to call such a backup the newest.
+   * Repository#requireOneEnd} needs more evidence to call such a backup the newest.
    */
   static List<Backup> oldestFirst(List<Backup> backups) {
     List<Backup> sorted = new ArrayList<>();

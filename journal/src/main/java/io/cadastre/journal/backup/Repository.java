@@ -353,14 +353,15 @@ public final class Repository {
   }
 
   /**
-   * Refuses to choose the newest state if the dates contradict the epochs.
+   * Refuses to choose the newest state if the dates contradict the epochs, except after an undone
+   * recovery.
    *
    * @param backups of one cluster, the oldest first
    */
   void requireOneEnd(List<Backup> backups) {
     Backup last = backups.get(backups.size() - 1);
     Backup highest = Collections.max(backups, Comparator.comparing(Backup::id, BackupOrder.IDS));
-    if (!last.id().equals(highest.id())) {
+    if (!last.id().equals(highest.id()) && !hasResumed(last, backups)) {
       last.requireReadable();
       highest.requireReadable();
       throw MetadataException.invalid(
@@ -371,6 +372,29 @@ public final class Repository {
               + choice(highest)
               + choice(last));
     }
+  }
+
+  private boolean hasResumed(Backup backup, List<Backup> all) {
+    try {
+      return UndoneRecovery.precedes(this, backup, all);
+    } catch (IOException e) {
+      throw unreadable(e);
+    }
+  }
+
+  /** The newest backup of a higher epoch that this backup has outlived. */
+  public Optional<Backup> undoneBefore(Backup backup) {
+    try {
+      if (folders().size() < 2) {
+        return Optional.empty();
+      }
+    } catch (IOException e) {
+      throw unreadable(e);
+    }
+    return summaries().stream()
+        .takeWhile(it -> !it.key().equals(backup.key()))
+        .filter(it -> BackupOrder.IDS.compare(it.id(), backup.id()) > 0)
+        .max(Comparator.comparing(Backup::id, BackupOrder.IDS));
   }
 
   private String choice(Backup newest) {

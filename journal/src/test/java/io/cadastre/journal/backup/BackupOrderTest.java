@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
@@ -73,13 +75,66 @@ class BackupOrderTest {
   }
 
   @Test
-  void theOperatorChoosesIfALowerEpochHasOutlivedAHigherOne() throws IOException {
+  void theOperatorChoosesIfALowerEpochHasRunBesideAHigherOne() throws IOException {
     add(1, 1, SECOND_EPOCH + 5);
-    String resumed = add(2, 2, 80);
+    add(2, 2, 70);
+    add(3, 3, SECOND_EPOCH + 9);
+    String resumed = addStoredOn(4, 80);
     for (RestorePoint point : List.of(RestorePoint.BACKUP, RestorePoint.END)) {
       assertThatThrownBy(() -> RestorePlan.find(backups.repository(), "", point))
           .hasMessageContainingAll("--from", RECOVERED, resumed);
     }
     assertThat(backups.repository().find(resumed).id()).isEqualTo(resumed);
+  }
+
+  /** Adds a backup, and lets the store confirm its date. */
+  private String addStoredOn(int day, long index) throws IOException {
+    String id = add(day, day, index);
+    Files.setLastModifiedTime(backups.manifest(id), FileTime.fromMillis(backups.day(day)));
+    return id;
+  }
+
+  private void archiveIdleTime(String group, int day) throws IOException {
+    new LogArchive(backups.files, group + "/").write(List.of(), 6, backups.day(day), Era.FIRST);
+  }
+
+  private void assertOperatorChooses() {
+    assertThatThrownBy(() -> backups.repository().find("")).hasMessageContaining("--from");
+  }
+
+  @Test
+  void anEpochThatResumedAfterAnUndoneRecoveryIsTheNewest() throws IOException {
+    String undone = add(1, 1, SECOND_EPOCH + 5);
+    String resumed = addStoredOn(2, 80);
+    for (RestorePoint point : List.of(RestorePoint.BACKUP, RestorePoint.END)) {
+      Backup found = RestorePlan.find(backups.repository(), "", point).backup();
+      assertThat(found.id()).isEqualTo(resumed);
+      assertThat(backups.repository().undoneBefore(found).map(Backup::id)).contains(undone);
+    }
+  }
+
+  @Test
+  void aRecoveryThatKeepsArchivingIsNotUndone() throws IOException {
+    add(1, 1, SECOND_EPOCH + 5);
+    addStoredOn(2, 80);
+    archiveIdleTime(RECOVERED, 3);
+    assertOperatorChooses();
+  }
+
+  @Test
+  void idleOldMastersDoNotUndoARecovery() throws IOException {
+    add(1, 1, SECOND_EPOCH + 5);
+    archiveIdleTime(backups.first.clusterId(), 2);
+    archiveIdleTime(RECOVERED, 3);
+    addStoredOn(4, 80);
+    assertOperatorChooses();
+  }
+
+  @Test
+  void aWrongDateDoesNotUndoARecovery() throws IOException {
+    Files.setLastModifiedTime(
+        backups.manifest(add(30, 30, 80)), FileTime.fromMillis(backups.day(0)));
+    add(1, 1, SECOND_EPOCH + 5);
+    assertOperatorChooses();
   }
 }

@@ -70,6 +70,12 @@ class JournalCopyTest {
   }
 
   @Test
+  void aRunWithoutLocksOnALockedCopyWarns() throws IOException {
+    Files.createFile(Files.createDirectory(copy.resolve("copy-locks")).resolve("COMPLIANCE-1"));
+    assertThat(journal("copy --from SOURCE --to COPY").out()).contains("Without --lock");
+  }
+
+  @Test
   void theOtherMastersAreRestoredFromTheSameView() {
     journal("copy --from SOURCE --to COPY");
     assertThat(journal("restore --from COPY --as-of 1h --verify-only").err()).contains("no backup");
@@ -85,6 +91,7 @@ class JournalCopyTest {
     "--from SOURCE --to COPY --lock-mode governance, needs --lock",
     "--from SOURCE --to COPY --to-option a=b, --to-option applies only to store URIs",
     "--from SOURCE --to COPY/unmounted, mount or create it",
+    "--from s3://ops --option s3.endpoint=http://127.0.0.1:1/ --to s3://ops/copy --to-option s3.endpoint=http://127.0.0.1:1, is part of the source",
     "--from COPY/ --to COPY, is part of the source",
     "--from SOURCE/" + CLUSTER + " --to COPY, pass the repository that contains it"
   })

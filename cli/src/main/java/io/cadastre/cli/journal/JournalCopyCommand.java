@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -151,12 +150,16 @@ final class JournalCopyCommand extends CliCommand {
   /** Two sites may have buckets of the same name. */
   private static void requireSeparate(BackupTools.Place source, BackupTools.Place copy) {
     if (RepositoryUris.isWithin(withoutLinks(copy.uri()), withoutLinks(source.uri()))
-        && Objects.equals(source.options().get("s3.endpoint"), copy.options().get("s3.endpoint"))) {
+        && endpoint(source).equalsIgnoreCase(endpoint(copy))) {
       throw CliFailure.usage(
           "--to: "
               + copy.uri()
               + " is part of the source; choose a place that the masters cannot write");
     }
+  }
+
+  private static String endpoint(BackupTools.Place place) {
+    return place.options().getOrDefault("s3.endpoint", "").strip().replaceAll("/+$", "");
   }
 
   private static String withoutLinks(String uri) {

@@ -24,16 +24,21 @@ final class CopyTools {
     long now = System.currentTimeMillis();
     Optional<ObjectLock> lock =
         settings.lock().map(period -> RepositoryCopy.lockFor(settings.lockMode(), period, now));
-    RepositoryCopy.Result result =
+    RepositoryCopy run =
         new RepositoryCopy(
-                source,
-                copy,
-                new RepositoryCopy.Settings(settings.keep(), lock, settings.verifies()),
-                progress)
-            .run(now);
+            source,
+            copy,
+            new RepositoryCopy.Settings(settings.keep(), lock, settings.verifies()),
+            progress);
+    RepositoryCopy.Result result = run.run(now);
+    List<String> lines = lines(result, lock);
+    if (lock.isEmpty() && run.wasLocked()) {
+      lines.add(
+          "WARNING: The copy was locked. Without --lock, new files get no lock, and the old locks expire");
+    }
     ExitCodes failure = result.requestFailed() ? ExitCodes.UNAVAILABLE : ExitCodes.PARTIAL;
     return new BackupTools.Copied(
-        new BackupTools.Report(lines(result, lock), json(result, lock)),
+        new BackupTools.Report(lines, json(result, lock)),
         result.recoveryPoints(),
         result.problems().isEmpty() ? ExitCodes.OK : failure);
   }

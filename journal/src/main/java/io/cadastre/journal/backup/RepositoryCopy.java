@@ -64,6 +64,7 @@ public final class RepositoryCopy {
   private final AtomicLong repairedFiles = new AtomicLong();
   private long extendedLocks;
   private boolean sourceHasBackup;
+  private boolean wasLocked;
 
   public RepositoryCopy(
       RepositoryFiles source, RepositoryFiles copy, Settings settings, Progress progress) {
@@ -120,6 +121,11 @@ public final class RepositoryCopy {
     }
   }
 
+  /** Whether the previous run had locked all files. Valid after {@link #run}. */
+  public boolean wasLocked() {
+    return wasLocked;
+  }
+
   private static List<String> folders(RepositoryFiles files) throws IOException {
     List<String> folders = new Repository(files).folders();
     if (folders.equals(List.of("")) && !new Repository(files).summaries().isEmpty()) {
@@ -168,6 +174,7 @@ public final class RepositoryCopy {
     ObjectLock lock = settings.lock().orElse(null);
     String marker = lock == null ? "" : lock.mode() + "-" + lock.until().getEpochSecond();
     List<String> markers = copy.list(LOCKS).stream().map(RepositoryFiles.Entry::name).toList();
+    wasLocked = !markers.isEmpty();
     if (lock != null && !markers.contains(marker)) {
       extendedLocks = forEachFile(folders, "extending locks", file -> copy.lock(file, lock));
       copy.createLocked(LOCKS + "/" + marker, new byte[0], lock);

@@ -62,6 +62,7 @@
     <commons-cli.version>1.9.0</commons-cli.version>
     <clojure.version>1.12.7</clojure.version>
     <test.check.version>1.1.3</test.check.version>
+    <!-- Take only a version whose sqs module is published too. -->
     <awssdk.version>2.59.7</awssdk.version>
     <azure.version>1.3.10</azure.version>
     <!-- The newest patch of the line that the Azure libraries use. -->

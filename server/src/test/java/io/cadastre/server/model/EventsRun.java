@@ -265,7 +265,7 @@ final class EventsRun implements Run {
 
   private void idle() {
     // The last events arrive, the last reads get their sample, and what those have found is judged.
-    pass(MAX_DELAY_SECONDS + 30);
+    pass(MAX_DELAY_SECONDS + 60);
     long before = requests();
     pass(60 * IDLE_MINUTES);
     require(

@@ -125,6 +125,10 @@ final class ChangingContainer implements ChangingCloud {
     boolean copies = change.startsWith("copy");
     model.put(container, name, 0, BLOCK, "");
     send(event, copies ? "CopyBlob" : "CreateFile", name, "");
+    if (change.endsWith("without closing")) {
+      // A duplicate of the event that ended the previous upload.
+      send(event, "FlushWithClose", name, "");
+    }
     assertThat(master.client().getStatus("/m/" + name).value().getSize()).isZero();
     if (copies) {
       master.restart();

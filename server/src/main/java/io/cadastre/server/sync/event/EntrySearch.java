@@ -42,7 +42,7 @@ final class EntrySearch {
   private final SubdirectoryIndex reported;
   private final int limit;
   private final Random random;
-  private final Map<Long, List<Dated>> newest = new HashMap<>();
+  private final Map<Map.Entry<Long, Boolean>, List<Dated>> newest = new HashMap<>();
   private long rowsLeft;
 
   /**
@@ -59,20 +59,24 @@ final class EntrySearch {
     this.random = random;
   }
 
+  boolean hasMostlyFiles(Resolution directory) {
+    return view.hasTotals()
+        && 2 * view.totals(directory.id()).directories() < InodeRow.childCount(directory.row());
+  }
+
   boolean mayHaveSubdirectories(Resolution directory) {
     return !view.hasTotals() || view.totals(directory.id()).directories() > 0;
   }
 
   /**
-   * The newest subdirectories, or the newest files if there are none. In a directory that is too
-   * large to scan, the candidates are those with the latest events, and the last one by name.
+   * The newest subdirectories or files. In a directory that is too large to scan, the candidates
+   * are those with the latest events, and the last one by name.
    */
-  List<Dated> newest(Resolution directory) {
+  List<Dated> newest(Resolution directory, boolean directories) {
     return newest.computeIfAbsent(
-        directory.id(),
-        id -> {
+        Map.entry(directory.id(), directories),
+        key -> {
           NavigableSet<Dated> found = new TreeSet<>(NEWEST_FIRST);
-          boolean directories = mayHaveSubdirectories(directory);
           forCandidates(
               directory,
               (name, row) -> {

@@ -89,7 +89,8 @@ final class EventReader implements LeaderTask, AutoCloseable {
     this.places = new MountedPlaces(stores, freshness, mounts);
     this.gapPauseMillis = settings.gapPause().toMillis();
     this.audit = new EventAudit(sync, settings.auditInterval(), mounts);
-    this.monitor = new SourceMonitor(sync.unreported(leadership), settings.maxDelay());
+    this.monitor =
+        new SourceMonitor(sync.unreported(leadership), freshness.rules(), settings.maxDelay());
     this.refused = new RefusedNotifications(sync, places, monitor.pauseMillis());
     this.unfinished = new UnfinishedWrites(freshness, places);
     this.metrics = metrics;

@@ -88,7 +88,7 @@ final class SamplePicker {
     }
     Set<Sample> all = new LinkedHashSet<>(inTurns(List.of(inTurns(subtrees), others)));
     // What is left of the budget goes to the older entries of large directories.
-    others.stream()
+    List.copyOf(all).stream()
         .filter(sample -> !sample.window().equals(Window.WHOLE))
         .distinct()
         .forEach(
@@ -190,7 +190,9 @@ final class SamplePicker {
     while (!open.isEmpty() && found.size() < Math.max(MIN_DIRECTORIES, ROUNDS * requests)) {
       Optional<Resolution> next = directory(open.remove().path());
       next.ifPresent(found::add);
-      next.filter(search::mayHaveSubdirectories).map(search::newest).ifPresent(open::addAll);
+      next.filter(search::mayHaveSubdirectories)
+          .map(above -> search.newest(above, true))
+          .ifPresent(open::addAll);
     }
     return found;
   }
@@ -255,7 +257,7 @@ final class SamplePicker {
 
   /** A new name usually follows the newest one, or else the last one. */
   private String newestName(Resolution directory) {
-    return search.newest(directory).stream()
+    return search.newest(directory, !search.hasMostlyFiles(directory)).stream()
         .findFirst()
         .filter(unused -> random.nextInt(ROUNDS) > 0)
         .map(newest -> newest.path().name())

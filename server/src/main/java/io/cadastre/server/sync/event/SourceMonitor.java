@@ -12,6 +12,7 @@ import io.cadastre.journal.record.proto.StoreChanged;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
+import io.cadastre.server.sync.freshness.SyncRules;
 import io.cadastre.server.sync.run.UnreportedChanges;
 import io.cadastre.server.sync.run.UnreportedChanges.Change;
 import io.cadastre.ufs.spi.StorePlace;
@@ -43,6 +44,7 @@ final class SourceMonitor {
   private static final int MAX_DOUBLINGS = 9;
 
   private final UnreportedChanges unreported;
+  private final SyncRules rules;
   private final long delayMillis;
 
   /**
@@ -53,7 +55,8 @@ final class SourceMonitor {
   /** Since when only changes that wait for their events have prevented a recovery; 0 otherwise. */
   private long readyMillis;
 
-  SourceMonitor(UnreportedChanges unreported, Duration maxDelay) {
+  SourceMonitor(UnreportedChanges unreported, SyncRules rules, Duration maxDelay) {
+    this.rules = rules;
 
     this.unreported = unreported;
     this.delayMillis = maxDelay.toMillis();
@@ -152,7 +155,7 @@ final class SourceMonitor {
     row.clearSuspectPath().clearSuspectIndex().clearSuspectMillis();
     mounts.stream()
         .flatMap(mount -> unreported.of(mount.mountId()).stream())
-        .filter(change -> change.millis() > afterMillis)
+        .filter(change -> change.millis() > afterMillis && change.minMtimeMillis() == 0)
         .max(Comparator.comparingLong(Change::stateIndex))
         .ifPresent(
             change ->
@@ -189,7 +192,10 @@ final class SourceMonitor {
     }
     List<Change> found = unreported.of(mount.mountId());
     Set<Change> open = withoutEvents(view, mount, found, batch);
-    List<Change> missed = open.stream().filter(change -> change.millis() <= overdueMillis).toList();
+    List<Change> missed =
+        open.stream()
+            .filter(change -> change.millis() <= overdueMillis && needsEvent(view, change))
+            .toList();
     missed.stream()
         .findFirst()
         .ifPresent(change -> LOG.info("No event has reported the change of {}", change.path()));
@@ -205,6 +211,14 @@ final class SourceMonitor {
           mount.path());
     }
     return missed;
+  }
+
+  private boolean needsEvent(AppliedView view, Change change) {
+    return change.minMtimeMillis() == 0
+        || rules
+            .directory(view, change.path())
+            .filter(found -> view.totals(found.id()).maxMtimeMillis() >= change.minMtimeMillis())
+            .isPresent();
   }
 
   /** Any later report of the path, or of a path above or below it, explains a change. */

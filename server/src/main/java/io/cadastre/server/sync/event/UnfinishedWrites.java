@@ -26,8 +26,8 @@ import java.util.Set;
 
 /**
  * The files of one source whose writes have {@linkplain Scope#STARTED only started}. Each is
- * invalidated again at growing intervals, until it has contents that have stopped changing, or gets
- * another event. Used by the thread of one reader.
+ * invalidated again at growing intervals, until it has contents that have stopped changing, or has
+ * contents after another event. Used by the thread of one reader.
  */
 final class UnfinishedWrites {
   /** Beyond this, the oldest write gets a last lookup. */
@@ -39,13 +39,21 @@ final class UnfinishedWrites {
   /** About four hours. A file that is meant to be empty costs this many lookups. */
   private static final int MAX_LOOKUPS = 32;
 
+  /**
+   * A writer may pause between flushes, so an unchanged file gets this interval of a minute, and
+   * one more lookup.
+   */
+  private static final int PAUSE_LOOKUPS = 5;
+
   private static final long SCAN_MILLIS = 1_000;
 
   /**
    * @param index its newest invalidation is in the log after this state index
    * @param fingerprint the file's before that invalidation; empty if it had no contents
+   * @param closed whether another event has followed, which may be a late one of an earlier write
    */
-  private record Write(long index, long dueMillis, int lookups, String fingerprint) {}
+  private record Write(
+      long index, long dueMillis, int lookups, String fingerprint, boolean closed) {}
 
   private final Freshness freshness;
   private final MountedPlaces places;
@@ -81,7 +89,10 @@ final class UnfinishedWrites {
       if (event.scope() == Scope.STARTED && !places.paths(view, event.place()).isEmpty()) {
         add(event.place(), view.stateIndex(), nowMillis);
       } else if (event.scope() == Scope.ENTRY) {
-        writes.remove(event.place());
+        writes.computeIfPresent(
+            event.place(),
+            (place, write) ->
+                new Write(write.index(), nowMillis + INTERVALS.millis(0), 0, "", true));
       }
     }
     if (Math.abs(nowMillis - scannedMillis) >= SCAN_MILLIS) {
@@ -109,7 +120,7 @@ final class UnfinishedWrites {
   }
 
   private void add(StorePlace place, long index, long nowMillis) {
-    writes.put(place, new Write(index, nowMillis + INTERVALS.millis(0), 0, ""));
+    writes.put(place, new Write(index, nowMillis + INTERVALS.millis(0), 0, "", false));
     oldestIndex = oldestIndex == 0 ? index : oldestIndex;
     if (writes.size() > MAX_WRITES) {
       StorePlace oldest = writes.keySet().iterator().next();
@@ -123,15 +134,26 @@ final class UnfinishedWrites {
   /** Null if the write has ended. */
   private Write next(AppliedView view, StorePlace place, Write write, long nowMillis) {
     Optional<String> contents = contents(view, place);
+    boolean isUnchanged =
+        !write.fingerprint().isEmpty() && contents.equals(Optional.of(write.fingerprint()));
+    boolean hasEnded =
+        write.closed() && (!contents.orElse("").isEmpty() || write.lookups() > 2 * PAUSE_LOOKUPS);
     if (contents.isEmpty()
+        || hasEnded
         || write.lookups() == MAX_LOOKUPS
-        || (!write.fingerprint().isEmpty() && contents.get().equals(write.fingerprint()))) {
+        || (isUnchanged && write.lookups() > PAUSE_LOOKUPS)) {
       return null;
     }
     due.add(place);
-    int lookups = write.lookups() + 1;
+    // A closed file is probably meant to be empty, so its intervals grow faster.
+    int lookups =
+        Math.max(write.lookups() + (write.closed() ? 3 : 1), isUnchanged ? PAUSE_LOOKUPS : 0);
     return new Write(
-        view.stateIndex(), nowMillis + INTERVALS.millis(lookups), lookups, contents.get());
+        view.stateIndex(),
+        nowMillis + INTERVALS.millis(lookups),
+        lookups,
+        contents.get(),
+        write.closed());
   }
 
   /**

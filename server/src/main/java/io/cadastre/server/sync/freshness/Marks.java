@@ -473,6 +473,12 @@ public final class Marks {
     return freshest(found.marks, found.all).comparedMillis();
   }
 
+  /** Whether an entry may have left a directory since its last journaled listing. */
+  public boolean hasRemovalSinceListing(AppliedView view, long directoryId) {
+    return facts.state(view, directoryId).removalIndex()
+        > SyncRow.of(view, directoryId).childrenIndex();
+  }
+
   /** Whether a directory was ever loaded to this depth, whatever has happened since. */
   public boolean wasLoaded(
       AppliedView view, Resolution directory, NamespacePath mountPoint, SyncDepth depth) {

@@ -24,8 +24,17 @@ public final class UnreportedChanges {
 
   private static final int MIN_PER_MOUNT = 2;
 
-  /** A change of a path, with the state index and cluster time at which a sync has found it. */
-  public record Change(NamespacePath path, long stateIndex, long millis) {}
+  /**
+   * A change of a path, with the state index and cluster time at which a sync has found it.
+   *
+   * @param minMtimeMillis unless 0, the path is a new directory that may have been undeleted. It is
+   *     evidence only if it has a file from this time on
+   */
+  public record Change(NamespacePath path, long stateIndex, long millis, long minMtimeMillis) {
+    public Change(NamespacePath path, long stateIndex, long millis) {
+      this(path, stateIndex, millis, 0);
+    }
+  }
 
   // By mount id, oldest first. Guarded by this.
   private final Map<Long, Map<NamespacePath, Change>> mounts = new HashMap<>();

@@ -49,38 +49,35 @@ record EventEvidence(SyncContext context, AppliedView view) {
             found -> {
               Predicate<String> wasAbsent =
                   context.freshness().listedAbsent(view, found, directory.mount().path());
-              creates.stream()
-                  .filter(
-                      create ->
-                          wasAbsent.test(create.decision().name())
-                              && !mayBeUndeleted(create, found))
-                  .forEach(create -> add(create, create.path()));
+              long minMtimeMillis = minMtimeMillis(directory, found);
+              for (Pending create : creates) {
+                UfsStatus status = ((SyncDecision.Create) create.decision()).status();
+                if (wasAbsent.test(status.name())
+                    && (status.isDirectory()
+                        || minMtimeMillis == 0
+                        || status.mtimeMillis() >= minMtimeMillis)) {
+                  add(create, create.path(), status.isDirectory() ? minMtimeMillis : 0);
+                }
+              }
             });
   }
 
   /**
-   * An undeleted file is older than the listing that lacked it, or than its removal. A bucket's
-   * directory has no time, so only the later changes in it can be evidence.
+   * The time from which a new file in a directory cannot be an undeleted one, which is older than
+   * the listing that lacked it, or than its removal. 0 if the store reports undeletes.
    */
-  private boolean mayBeUndeleted(Pending create, Resolution parent) {
-    if (!isSilent(create.directory(), SilentChange.UNDELETE)) {
-      return false;
+  private long minMtimeMillis(SyncTarget directory, Resolution found) {
+    if (!isSilent(directory, SilentChange.UNDELETE) || !view.hasTotals()) {
+      return 0;
     }
-    UfsStatus status = ((SyncDecision.Create) create.decision()).status();
-    boolean hadRemoval = context.marks().facts().state(view, parent.id()).removalIndex() > 0;
-    if (status.isDirectory()) {
-      return hadRemoval;
-    }
-    long listedMillis =
-        context
-            .marks()
-            .listedMillis(view, parent, create.directory().mount().path(), SyncDepth.CHILDREN);
     long absentMillis =
-        (hadRemoval || listedMillis <= Marks.OLDEST_MILLIS) && view.hasTotals()
-            ? Math.max(listedMillis, view.totals(parent.id()).changeMillis())
-            : listedMillis;
+        context.marks().listedMillis(view, found, directory.mount().path(), SyncDepth.CHILDREN);
+    if (absentMillis <= Marks.OLDEST_MILLIS
+        || context.marks().hasRemovalSinceListing(view, found.id())) {
+      absentMillis = Math.max(absentMillis, view.totals(found.id()).changeMillis());
+    }
     // The store's times have whole seconds.
-    return status.mtimeMillis() + 1_000 <= absentMillis;
+    return absentMillis / 1_000 * 1_000;
   }
 
   private boolean isSilent(SyncTarget directory, SilentChange change) {
@@ -94,7 +91,7 @@ record EventEvidence(SyncContext context, AppliedView view) {
     } else if (applies(pending)) {
       changedPath(pending, row)
           .filter(path -> context.freshness().isAnswered(view, path))
-          .ifPresent(path -> add(pending, path));
+          .ifPresent(path -> add(pending, path, 0));
     }
   }
 
@@ -117,7 +114,7 @@ record EventEvidence(SyncContext context, AppliedView view) {
       return false;
     }
     if (isSilent(directory, SilentChange.UPDATE)) {
-      return ContentVersions.isReplaced(known, status);
+      return status.size() < known.getSize() || ContentVersions.isReplaced(known, status);
     }
     return directory.mount().isBucket()
         ? known.getSize() != status.size()
@@ -144,7 +141,7 @@ record EventEvidence(SyncContext context, AppliedView view) {
     }
   }
 
-  private void add(Pending pending, NamespacePath path) {
+  private void add(Pending pending, NamespacePath path, long minMtimeMillis) {
     // A dry run does not look a path up again, so an event since its request also explains it.
     long index = context.mode().writes() ? view.stateIndex() : pending.listingIndex();
     if (!WriteLeases.isHeld(view, path)) {
@@ -152,7 +149,8 @@ record EventEvidence(SyncContext context, AppliedView view) {
           .unreported()
           .add(
               pending.directory().mount().mountId(),
-              new UnreportedChanges.Change(path, index, context.leadership().clock().millis()));
+              new UnreportedChanges.Change(
+                  path, index, context.leadership().clock().millis(), minMtimeMillis));
     }
   }
 }

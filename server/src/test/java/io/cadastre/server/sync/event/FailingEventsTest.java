@@ -19,6 +19,8 @@ import io.cadastre.journal.apply.EventRows;
 import io.cadastre.journal.record.proto.PutEventSource;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.spi.StoreEvents.Scope;
+import io.cadastre.ufs.spi.StoreKind;
+import io.cadastre.ufs.spi.StoreTraits;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.testing.MemoryStore;
 import io.cadastre.ufs.testing.MemoryUnderFileSystemFactory;
@@ -27,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -113,6 +116,38 @@ class FailingEventsTest {
     client = master.client();
     store.write("b/silent", 1);
     assertThat(isListed("/m/b/silent")).isTrue();
+  }
+
+  @Test
+  void aNewDirectoryIsEvidenceUnlessAllItsFilesMayBeUndeleted() {
+    store
+        .setFlat(true)
+        .setDirectories(false)
+        .setTraits(
+            new StoreTraits(
+                StoreKind.OBJECT_STORE,
+                1_000,
+                Set.of(),
+                Set.of(StoreTraits.SilentChange.UNDELETE)));
+    maxDelay = "2s";
+    start("0", "-1");
+    store.clock(() -> 1_000).write("a/undeleted/file", 1);
+    store.clock(() -> System.currentTimeMillis() + 60_000).write("b/new/file", 1);
+    client.loadMetadata(
+        "/m", LoadOptions.DEFAULT.withRecursive(true).withForce(true), progress -> {});
+    awaitState("failing");
+    assertThat(mount().getEvents().getMissed()).isEqualTo(1);
+  }
+
+  @Test
+  void samplesWorkTheirWayThroughALargeDirectoryOfASubtree() {
+    store.write("t/data/tmp/old", 1);
+    IntStream.range(0, 4_000).forEach(i -> store.write("t/data/f" + i, 1));
+    store.setPageEntries(1_000);
+    sampleRequests = "10";
+    start("10ms", "-1");
+    store.write("t/data/f1a", 1);
+    await().until(() -> client.count("/m/t").value().getFiles() == 4_002);
   }
 
   @Test

@@ -15,7 +15,7 @@ public final class BareNumbers {
   private static final Pattern POSITIVE = Pattern.compile("0*[1-9][0-9]{0,17}");
 
   private static final Pattern STORE_DURATION =
-      Pattern.compile("(?!(dfs|hadoop|ipc)\\.).+\\.(timeout|interval)");
+      Pattern.compile("(?!(dfs|fs|hadoop|ipc)\\.).+\\.(timeout|interval)");
 
   /** The usual timeout of one request. */
   public static final Duration USUAL_TIMEOUT = Duration.ofSeconds(10);

@@ -119,6 +119,7 @@ failures() {
         echo "  $class (${queue##*/}) did not finish"
       elif [ "$failed" != 0 ]; then
         echo "  $class (${queue##*/})"
+        grep -vE '^ *(Failures |MethodSource |$)' "$queue/$class/failures" | sed -n '1,10s/^/  /p' | cut -c -240
       fi
     done <"$queue/classes"
   done

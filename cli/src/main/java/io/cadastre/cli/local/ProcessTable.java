@@ -39,9 +39,11 @@ final class ProcessTable {
    * has been killed is not GONE before its last thread is: until then it holds its ports.
    */
   static State state(long pid, String argument) {
-    List<String> arguments = arguments(pid);
-    if (!arguments.contains(bytes(argument))) {
-      return arguments.isEmpty() && isBetween(pid) ? State.RUNNING : State.GONE;
+    if (!arguments(pid).contains(bytes(argument))) {
+      // A command line takes several reads, and is cut short if its process dies between them.
+      List<String> again = arguments(pid);
+      boolean runs = again.isEmpty() ? isBetween(pid) : again.contains(bytes(argument));
+      return runs ? State.RUNNING : State.GONE;
     }
     return statusLetter(pid) == 'T' ? State.PAUSED : State.RUNNING;
   }

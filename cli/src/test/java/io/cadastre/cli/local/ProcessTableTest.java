@@ -48,6 +48,7 @@ class ProcessTableTest {
           new ProcessBuilder(
                   Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                   "-XX:TieredStopAtLevel=1",
+                  "-XX:-UsePerfData",
                   "-cp",
                   System.getProperty("java.class.path"),
                   PortHolder.class.getName(),

@@ -29,7 +29,8 @@ import org.junit.platform.reporting.legacy.xml.LegacyXmlReportGeneratingListener
  *
  * <p>The queue is a directory whose file {@code classes} has one class on each line. A worker
  * claims a class by creating a directory of that name. When the class has ended, the worker writes
- * the numbers of passed, failed and skipped tests into the file {@code result} there.
+ * the numbers of passed, failed and skipped tests into the file {@code result} there, and any
+ * errors into {@code failures}.
  */
 public final class QueueWorker {
   private final Path queue;
@@ -118,6 +119,12 @@ public final class QueueWorker {
           name);
     }
     summary.printFailuresTo(new PrintWriter(console, true));
+    if (failed > 0) {
+      try (PrintWriter file =
+          new PrintWriter(Files.newBufferedWriter(queue.resolve(name).resolve("failures")))) {
+        summary.printFailuresTo(file, 2);
+      }
+    }
     return passed + " " + failed + " " + skipped;
   }
 

@@ -10,6 +10,7 @@ import io.cadastre.client.MetadataClient;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.testing.Needs;
 import io.cadastre.core.testing.Tool;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.journal.raft.storage.LogSegments;
 import io.cadastre.journal.raft.storage.StorageLock;
 import io.cadastre.journal.store.Family;
@@ -34,6 +35,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -112,6 +114,18 @@ class BadStorageTest {
   void restore() throws IOException {
     Trees.delete(live);
     Trees.copy(whole, live);
+    // The client of an earlier test has seen later terms and states than this copy has.
+    client =
+        MetadataClient.builder()
+            .masters(master.address())
+            .user("admin")
+            .callTimeout(Waits.TIMEOUT)
+            .build();
+  }
+
+  @AfterEach
+  void closeClient() {
+    client.close();
   }
 
   private static void flip(Path file, long at) throws IOException {
@@ -418,7 +432,7 @@ class BadStorageTest {
     System.arraycopy(firstEntry, 0, torn, end, firstEntry.length);
     Files.write(last.file(), torn);
     try (MasterProgram.Running running = program.start("--conf", configuration.toString())) {
-      await().until(() -> running.ended() || answers());
+      awaitStart(running);
       if (running.ended()) {
         running.end().refuses(1, "segment of the Raft log is damaged", live.toString());
       } else {
@@ -428,12 +442,18 @@ class BadStorageTest {
     }
   }
 
-  private boolean answers() {
-    try {
-      return client.withRetries(false).exists("/").value();
-    } catch (MetadataException e) {
-      return false;
-    }
+  /** Waits until the master responds or ends. */
+  private void awaitStart(MasterProgram.Running running) {
+    MetadataClient probe = client.withRetries(false).withTimeout(Duration.ofSeconds(5));
+    await()
+        .untilAsserted(
+            () -> {
+              try {
+                assertThat(running.ended() || probe.exists("/").value()).isTrue();
+              } catch (MetadataException e) {
+                throw new AssertionError(e + "; the master has printed: " + running.said(), e);
+              }
+            });
   }
 
   /** Covers a missing segment in the middle. The error says that the log has a gap. */
@@ -554,7 +574,7 @@ class BadStorageTest {
       };
       List<String> acknowledged = new ArrayList<>();
       try (MasterProgram.Running running = program.start(arguments)) {
-        await().until(this::answers);
+        awaitStart(running);
         disk.fill();
         MetadataClient impatient = client.withTimeout(Duration.ofSeconds(5)).withRetries(false);
         for (int i = 0; i < 1_000 && !running.ended(); i++) {
@@ -571,7 +591,7 @@ class BadStorageTest {
       assertThat(acknowledged).hasSizeLessThan(1_000);
       disk.free();
       try (MasterProgram.Running again = program.start(arguments)) {
-        await().until(this::answers);
+        awaitStart(again);
         assertThat(again.ended()).isFalse();
         for (String path : acknowledged) {
           assertThat(client.exists(path).value()).as(path).isTrue();

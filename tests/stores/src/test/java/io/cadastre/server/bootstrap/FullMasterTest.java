@@ -37,7 +37,14 @@ class FullMasterTest {
       boolean ended = process.waitFor(300L + ROUNDS, TimeUnit.SECONDS);
       String output = Files.readString(log);
       output.lines().filter(line -> line.startsWith("FIGURE ")).forEach(System.out::println);
-      assertThat(ended && process.exitValue() == 0).as(output).isTrue();
+      assertThat(ended && process.exitValue() == 0)
+          .as(
+              "%s%n%s",
+              ended
+                  ? output.substring(Math.max(0, output.indexOf("Exception in thread")))
+                  : "Timed out",
+              output)
+          .isTrue();
     } finally {
       process.destroyForcibly();
     }

@@ -5,6 +5,7 @@ import io.cadastre.ufs.objects.ObjectStatus;
 import io.cadastre.ufs.objects.RequestThreads;
 import io.cadastre.ufs.s3.BackgroundCopies.Progress;
 import io.cadastre.ufs.s3.BackgroundCopies.Work;
+import io.cadastre.ufs.s3.CopyProof.Rename;
 import io.cadastre.ufs.s3.StepPosition.Upload;
 import io.cadastre.ufs.s3.request.MarkersFirst;
 import io.cadastre.ufs.spi.StoreDeadline;
@@ -180,10 +181,8 @@ final class CopyStep {
     if (object.isRealDirectory() && there.status().isRealDirectory()) {
       return Optional.empty();
     }
-    if (there.stamp().equals(copy.stamp())
-        || (at.isOfEarlierRelease()
-            && object.condition() != null
-            && object.hasContentOf(there.status()))) {
+    CopyProof proof = CopyProof.of(Rename.at(at), object, there.asEvidence(bucket.options()));
+    if (proof.isMade()) {
       checkAdopted(copy, there, until);
       return Optional.empty();
     }
@@ -196,7 +195,7 @@ final class CopyStep {
         return Optional.of(copy.replacing(there.status()));
       }
     }
-    if (there.stamp().isOfRename(at.renameId())) {
+    if (proof.isOurs()) {
       // The original was overwritten after an earlier attempt had copied it.
       return Optional.of(copy.replacing(there.status()));
     }

@@ -3,6 +3,7 @@ package io.cadastre.ufs.s3;
 import io.cadastre.ufs.objects.ObjectStatus;
 import io.cadastre.ufs.s3.BackgroundCopies.Progress;
 import io.cadastre.ufs.s3.BackgroundCopies.Work;
+import io.cadastre.ufs.s3.CopyProof.Rename;
 import io.cadastre.ufs.s3.StepPosition.Upload;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsException;
@@ -216,7 +217,8 @@ final class ObjectCopier implements AutoCloseable {
     return background.isRunning(upload)
         || (background.mayArriveLate(upload)
             && StampedObject.read(bucket, upload.key(), deadline)
-                .filter(there -> there.stamp().isOfRename(renameId))
+                .map(there -> there.asEvidence(bucket.options()))
+                .filter(there -> CopyProof.of(Rename.withId(renameId), null, there).isOurs())
                 .isEmpty());
   }
 

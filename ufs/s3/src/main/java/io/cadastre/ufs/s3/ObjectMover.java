@@ -3,6 +3,9 @@ package io.cadastre.ufs.s3;
 import io.cadastre.ufs.objects.ObjectLookup;
 import io.cadastre.ufs.objects.ObjectLookup.Found;
 import io.cadastre.ufs.objects.ObjectStatus;
+import io.cadastre.ufs.s3.CopyProof.Head;
+import io.cadastre.ufs.s3.CopyProof.Maker;
+import io.cadastre.ufs.s3.CopyProof.Rename;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
@@ -76,19 +79,19 @@ final class ObjectMover {
       Optional<StampedObject> original,
       StoreDeadline deadline) {
     Copy request = new Copy(file, bucket.keyOf(destination), replaced, RequestStamp.newRenameId());
-    ObjectHeaders headers =
-        copier.headers(request, original.orElseGet(() -> copier.original(request, deadline)));
+    StampedObject described = original.orElseGet(() -> copier.original(request, deadline));
+    ObjectHeaders headers = copier.headers(request, described);
     String etag = copy(source, request, headers, deadline);
     StampedObject there = readAfterChange(destination, deadline);
     ObjectStatus copy = there.status();
-    boolean ours =
-        there.stamp().equals(request.stamp())
-            || (copy.condition() != null && copy.etag().equals(etag));
+    Head evidence =
+        there.asEvidence(bucket.options()).withReportedEtag(etag).withOriginal(described);
+    CopyProof proof = CopyProof.of(Rename.withId(request.renameId()), file, evidence);
     try {
       if (copy.size() != file.size()) {
         throw wrongCopy(copy, "has " + copy.size() + " bytes instead of " + file.size());
       }
-      if (!ours) {
+      if (!proof.isMade()) {
         throw wrongCopy(copy, "was overwritten by another program");
       }
       copier.checkAttributes(file, headers, there, deadline);
@@ -99,7 +102,7 @@ final class ObjectMover {
         return copy;
       }
       boolean refused = e.kind().changedNothing() && !e.retryable();
-      throw refused && ours && replaced == null
+      throw refused && proof.isMade() && replaced == null
           ? undo(source, file, destination, copy, e, deadline)
           : leftAtBoth(destination, e, e);
     }
@@ -126,15 +129,19 @@ final class ObjectMover {
     } catch (UfsException e) {
       throw failure.afterChange(failure.getMessage());
     }
-    if (there != null && there.stamp().equals(copy.stamp())) {
+    CopyProof proof =
+        there == null
+            ? null
+            : CopyProof.of(
+                Rename.withId(copy.renameId()), copy.source(), there.asEvidence(bucket.options()));
+    if (there != null && proof.isMade()) {
       return there.status().etag();
     }
     if (!failure.kind().changedNothing()) {
       throw failure;
     }
     if (there != null && !there.status().hasContentOf(copy.replaced())) {
-      throw there.stamp().value().isEmpty()
-              && there.mayBeUnstampedCopyOf(copy.source(), bucket.options())
+      throw proof.maker() == Maker.UNKNOWN
           ? failure.afterChange(failure.getMessage())
           : new UfsException(
               Kind.EXISTS,

@@ -69,8 +69,8 @@ public record RequestStamp(String value) {
   }
 
   /** Whether some rename has made the stamped object from this version of the original. */
-  boolean provesCopy(ObjectStatus original, ObjectStatus stamped) {
-    return original.size() == stamped.size() && value.endsWith(origin(original, stamped.key()));
+  boolean isOfVersion(ObjectStatus original, String copyKey) {
+    return value.endsWith(origin(original, copyKey));
   }
 
   boolean isOn(HeadObjectResponse object) {

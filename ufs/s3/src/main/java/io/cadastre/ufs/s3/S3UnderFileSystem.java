@@ -292,7 +292,11 @@ final class S3UnderFileSystem extends ObjectUnderFileSystem {
         StampedObject.read(bucket, bucket.keyOf(UfsPath.check(source)), deadline);
     Optional<StampedObject> copy =
         StampedObject.read(bucket, bucket.keyOf(UfsPath.check(destination)), deadline);
-    if (original.isEmpty() || copy.isEmpty() || !copy.get().isCopyOf(original.get().status())) {
+    if (original.isEmpty() || copy.isEmpty()) {
+      return false;
+    }
+    CopyProof.Head there = copy.get().asEvidence(bucket.options());
+    if (!CopyProof.of(CopyProof.Rename.UNKNOWN, original.get().status(), there).isMade()) {
       return false;
     }
     ObjectHeaders headers = ObjectHeaders.of(original.get().head(), copy.get().stamp());

@@ -44,13 +44,9 @@ public record StampedObject(ObjectStatus status, HeadObjectResponse head) {
         && !headers.hasLock();
   }
 
-  boolean isCopyOf(ObjectStatus original) {
-    return stamp().provesCopy(original, status);
-  }
-
-  /** Whether a rename could have made this object without leaving its stamp. */
-  boolean mayBeUnstampedCopyOf(ObjectStatus original, S3Options options) {
-    return original.size() == status.size()
-        && (!options.stampsHold() || !ObjectHeaders.of(head, RequestStamp.next()).hasStamp());
+  CopyProof.Head asEvidence(S3Options options) {
+    boolean mayLackStamp =
+        !options.stampsHold() || !ObjectHeaders.of(head, RequestStamp.next()).hasStamp();
+    return new CopyProof.Head(status, stamp(), mayLackStamp, null, null);
   }
 }

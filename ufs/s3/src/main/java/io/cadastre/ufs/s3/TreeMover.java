@@ -3,6 +3,10 @@ package io.cadastre.ufs.s3;
 import io.cadastre.ufs.objects.ObjectLookup;
 import io.cadastre.ufs.objects.ObjectStatus;
 import io.cadastre.ufs.objects.RequestThreads;
+import io.cadastre.ufs.s3.CopyProof.Head;
+import io.cadastre.ufs.s3.CopyProof.Listed;
+import io.cadastre.ufs.s3.CopyProof.Maker;
+import io.cadastre.ufs.s3.CopyProof.Rename;
 import io.cadastre.ufs.s3.TreeDeleter.Verdict;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsException;
@@ -20,14 +24,11 @@ import java.util.concurrent.Callable;
  * copied and verified before the first one is deleted, so one side is always complete. A step holds
  * at most a page of keys.
  *
- * <p>Every delete needs a proof, and an object without one stays:
+ * <p>A file is deleted only with a {@link CopyProof}. Directories have further rules:
  *
  * <ul>
- *   <li>An original goes if the destination has this rename's copy of this version.
- *   <li>It also goes if the destination has its ETag, unless another rename has made that object.
- *       An undo of the other rename could still delete it.
- *   <li>An empty marker also goes if the destination has its directory.
- *   <li>A copy goes if it has this rename's stamp, and the source still has the copied version.
+ *   <li>An original marker goes if the destination has a marker. An empty one also goes if the
+ *       destination has its directory.
  *   <li>A real directory keeps no stamp. It goes if it is empty, and the other side has it too.
  * </ul>
  *
@@ -126,23 +127,24 @@ final class TreeMover {
     if (copy == null) {
       return false;
     }
-    boolean equal = original.condition() != null && original.hasContentOf(copy);
+    Rename rename = Rename.at(at);
     if (original.isMarker()
-        || (equal && copied)
-        || (original.size() == copy.size() && at.copied().includes(original))) {
+        || CopyProof.of(rename, original, new Listed(copy, copied, at.copied()))
+            .replacesOriginal()) {
       return true;
     }
-    StampedObject now = StampedObject.read(bucket, copy.key(), deadline).orElse(null);
+    Head now = head(copy, deadline);
     if (now == null) {
       return false;
     }
-    if (now.isCopyOf(original)) {
-      // A position has no groups if an earlier release has made it, or if the rename's id is lost.
-      return now.stamp().isOfRename(at.renameId()) || at.groups().count() == 0;
+    if (CopyProof.of(rename, original, now).replacesOriginal()) {
+      return true;
     }
-    return equal
-        && original.hasContentOf(now.status())
-        && !isOfAnotherRename(now, original, deadline);
+    return now.mayBeStampedByRename()
+        && StampedObject.read(bucket, original.key(), deadline)
+            .map(now::withOriginal)
+            .filter(both -> CopyProof.of(rename, original, both).replacesOriginal())
+            .isPresent();
   }
 
   private Verdict judgeCopy(
@@ -156,29 +158,23 @@ final class TreeMover {
           step.replaced() != null && copy.key().equals(bucket.directoryKey(step.destination()));
       return original == null || replaced ? Verdict.FOREIGN : Verdict.DELETE;
     }
-    StampedObject now = StampedObject.read(bucket, copy.key(), deadline).orElse(null);
+    Head now = head(copy, deadline);
     if (now == null) {
       return Verdict.FOREIGN;
     }
-    if (now.stamp().isOfRename(at.renameId())) {
-      // Deleting a replacement would not bring the old contents back.
-      boolean replacement = at.file() && step.replaced() != null;
-      return original != null && now.isCopyOf(original) && !replacement
-          ? Verdict.DELETE
-          : Verdict.KEEP;
+    CopyProof proof = CopyProof.of(Rename.at(at), original, now);
+    // Deleting a replacement would not bring the old contents back.
+    boolean replacement = at.file() && step.replaced() != null;
+    if (proof.allowsUndo() && !replacement) {
+      return Verdict.DELETE;
     }
-    boolean mayBeOurs =
-        at.isOfEarlierRelease()
-            || (original != null && now.mayBeUnstampedCopyOf(original, bucket.options()));
-    return mayBeOurs ? Verdict.KEEP : Verdict.FOREIGN;
+    return proof.maker() == Maker.OTHER ? Verdict.FOREIGN : Verdict.KEEP;
   }
 
-  /** An endpoint that ignores new metadata gives a copy the stamp of its original. */
-  private boolean isOfAnotherRename(
-      StampedObject copy, ObjectStatus original, StoreDeadline deadline) {
-    return copy.stamp().isOfCopy()
-        && StampedObject.read(bucket, original.key(), deadline)
-            .filter(now -> now.stamp().equals(copy.stamp()))
-            .isEmpty();
+  /** Returns null if the object no longer exists. */
+  private Head head(ObjectStatus copy, StoreDeadline deadline) {
+    return StampedObject.read(bucket, copy.key(), deadline)
+        .map(now -> now.asEvidence(bucket.options()))
+        .orElse(null);
   }
 }

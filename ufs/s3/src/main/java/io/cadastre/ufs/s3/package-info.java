@@ -3,7 +3,7 @@
  * io.cadastre.ufs.s3.S3UnderFileSystem} first: it describes how keys become files and directories,
  * and which races remain. {@link io.cadastre.ufs.s3.S3Bucket} sends all requests, {@link
  * io.cadastre.ufs.s3.ListPages} parses the pages of listings in place of the SDK, and {@code
- * ufs.objects} turns them into lookups and listings. {@link io.cadastre.ufs.s3.TreeMover} states
+ * ufs.objects} turns them into lookups and listings. {@link io.cadastre.ufs.s3.CopyProof} decides
  * when a rename may delete an object.
  *
  * <p>Imports {@code ufs.spi}, {@code ufs.objects}, {@code core.bucket}, {@code core.path}, {@code

@@ -22,6 +22,7 @@ import io.cadastre.server.effects.WriteLeases;
 import io.cadastre.server.mount.Exclusions;
 import io.cadastre.server.mount.KeptDirectories;
 import io.cadastre.server.mount.NameStates;
+import io.cadastre.server.mount.StoreKinds;
 import io.cadastre.server.namespace.upkeep.IntentSettler;
 import io.cadastre.server.sync.compare.MergeJoin;
 import io.cadastre.server.sync.freshness.MarkBuffer;
@@ -31,6 +32,7 @@ import io.cadastre.server.sync.pool.SyncPool;
 import io.cadastre.server.sync.queue.SyncQueue;
 import io.cadastre.server.transaction.StepRunner;
 import io.cadastre.server.transaction.StoreChangeRunner;
+import io.cadastre.ufs.spi.UnderFileSystem;
 
 /** Each decision of sync, and of the end of a change, has one owner. */
 @AnalyzeClasses(
@@ -130,6 +132,15 @@ class ArchitectureTest {
                   EvidenceRule.class,
                   ChangedPlaces.class,
                   WriteLeases.class));
+
+  @ArchTest
+  static final ArchRule ONLY_STORE_KINDS_ASKS_A_STORE_FOR_ITS_KIND =
+      noClasses()
+          .that(DescribedPredicate.not(belongToAnyOf(StoreKinds.class)))
+          .and()
+          .haveNameNotMatching(".*[.](CreateChange|StoreChangePlanner)")
+          .should()
+          .callMethodWhere(calls(UnderFileSystem.class, "supportsDirectories"));
 
   private static DescribedPredicate<JavaMethodCall> calls(Class<?> owner, String names) {
     return DescribedPredicate.describe(

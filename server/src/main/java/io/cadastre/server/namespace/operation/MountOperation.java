@@ -7,7 +7,6 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.mount.MountOption;
-import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
@@ -23,6 +22,7 @@ import io.cadastre.server.access.Resolution;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.mount.EventSourceLimit;
 import io.cadastre.server.mount.MountedFileSystems;
+import io.cadastre.server.mount.StoreKinds;
 import io.cadastre.server.mount.StoreRows;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.Plan;
@@ -147,7 +147,7 @@ public final class MountOperation implements Operation {
         if (setsOwnership()) {
           MountOwnership.requireNoOwners(store);
         }
-        boolean objectStore = declaresObjectStore(stores, location.uri(), store);
+        boolean objectStore = StoreKinds.declaresObjectStore(stores, location.uri(), store);
         if (objectStore && formatLevel < FormatVersion.OBJECT_STORES) {
           throw new MetadataException(
               ErrorCode.UNSUPPORTED,
@@ -197,7 +197,7 @@ public final class MountOperation implements Operation {
 
     /** Object stores have every prefix, so that a mistyped one passes for an empty directory. */
     private String notice(UnderFileSystem store, UfsLocation location, StoreDeadline deadline) {
-      if (store.supportsDirectories() || request.getWritable()) {
+      if (!StoreKinds.hasOnlyPrefixesUnmounted(store) || request.getWritable()) {
         return warnings(store, request.getWritable(), deadline);
       }
       try (UfsListing listing = store.list("", null, deadline)) {
@@ -266,11 +266,6 @@ public final class MountOperation implements Operation {
               .setAccess(ownerless ? MountOwnership.describe(target, InodeRow.body(row)) : "")
               .build());
     }
-  }
-
-  /** The value of {@code PutMount.object_store}. */
-  static boolean declaresObjectStore(MountedFileSystems stores, String uri, UnderFileSystem store) {
-    return !MountPoint.isS3(uri) && stores.traits(uri).isBucket(store);
   }
 
   /** The store's warnings as a notice. Failing to get them is no reason to refuse a mount. */

@@ -13,6 +13,7 @@ import io.cadastre.server.access.Resolution;
 import io.cadastre.server.cache.DirectoryEntry;
 import io.cadastre.server.mount.LoadedOwnership;
 import io.cadastre.server.mount.MountedFileSystems;
+import io.cadastre.server.mount.StoreKinds;
 import io.cadastre.server.mount.StoreRows;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StoreLookup;
@@ -161,7 +162,7 @@ final class StoreProbe implements AutoCloseable {
     if (store == null) {
       open();
     }
-    if (!store.supportsDirectories()) {
+    if (StoreKinds.hasOnlyPrefixes(mount, store)) {
       String name = UfsPath.name(path);
       Page page = page(UfsPath.parent(path), name);
       if (page.entries().containsKey(name)) {

@@ -19,6 +19,7 @@ import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.mount.EventSourceLimit;
 import io.cadastre.server.mount.InactiveMounts;
 import io.cadastre.server.mount.MountedFileSystems;
+import io.cadastre.server.mount.StoreKinds;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.Plan;
 import io.cadastre.server.transaction.PlanContext;
@@ -263,7 +264,7 @@ public final class UpdateMountOperation implements Operation {
                   + " Unmount it, and mount it again with an explicit owner and mode");
         }
         // A restored mount has no kind yet, and an option may give a store real directories.
-        row.setObjectStore(MountOperation.declaresObjectStore(stores, row.getStoreUri(), store));
+        row.setObjectStore(StoreKinds.declaresObjectStore(stores, row.getStoreUri(), store));
         notice = setsCredentials() ? tryCredentials(store, deadline) : "";
         if (!asks) {
           return new Result(effect(row, others, notice));

@@ -12,6 +12,7 @@ import io.cadastre.server.effects.Conclusion;
 import io.cadastre.server.effects.Discovery;
 import io.cadastre.server.effects.Ending;
 import io.cadastre.server.mount.MountedFileSystems;
+import io.cadastre.server.mount.StoreKinds;
 import io.cadastre.server.transaction.StoreCall;
 import io.cadastre.server.transaction.StoreRead;
 import io.cadastre.ufs.spi.StoreLookup;
@@ -74,7 +75,8 @@ final class ExpireChange implements StoreRead {
     try (AppliedView view = call.view()) {
       // An object appears only when its upload has ended.
       abandoned =
-          store.raw().supportsDirectories() && view.formatLevel() >= FormatVersion.CONTENT_VERSIONS;
+          !StoreKinds.hasOnlyPrefixes(mount.mount(), store.raw())
+              && view.formatLevel() >= FormatVersion.CONTENT_VERSIONS;
     }
     // The file may be another program's, which has repeated the dead writer's job.
     return new Result(

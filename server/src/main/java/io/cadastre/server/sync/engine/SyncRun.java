@@ -313,7 +313,7 @@ public final class SyncRun {
       return top == null
           || context.marks().mayLackAcls(view, top, mountPoint, SyncDepth.SELF)
           || context.marks().isInvalid(view, top, mountPoint)
-          || (!(context.how().isForCaller() && !target.store().supportsDirectories())
+          || (!(context.how().isForCaller() && target.hasOnlyPrefixes())
               && demand.of(view, top).fresh() == Demand.Fresh.NOTHING);
     }
   }

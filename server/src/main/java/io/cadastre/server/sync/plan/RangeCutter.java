@@ -52,8 +52,7 @@ final class RangeCutter {
   static long keys(AppliedView view, SyncTarget top, long id) {
     TotalsRow totals = view.totals(id);
     // Directories usually have markers if the one above them has one.
-    boolean markers =
-        top.store().supportsDirectories() || KeyRows.of(view, id).getMark().hasMarker();
+    boolean markers = !top.hasOnlyPrefixes() || KeyRows.of(view, id).getMark().hasMarker();
     return Math.max(1, totals.files() + (markers ? totals.directories() + 1 : 0));
   }
 

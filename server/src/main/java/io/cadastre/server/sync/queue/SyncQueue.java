@@ -9,6 +9,7 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.admission.User;
 import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.mount.NameStates;
+import io.cadastre.server.mount.StoreKinds;
 import io.cadastre.server.sync.buffer.UnsettledDirectories;
 import io.cadastre.server.sync.engine.SyncRun;
 import io.cadastre.server.sync.freshness.Demand;
@@ -59,8 +60,8 @@ public final class SyncQueue {
     /** Each by its own requests. */
     EACH_DIRECTORY;
 
-    static ReadAheadMethod of(UnderFileSystem store) {
-      if (store.supportsFlatListing() && !store.supportsDirectories()) {
+    static ReadAheadMethod of(MountPoint mount, UnderFileSystem store) {
+      if (store.supportsFlatListing() && StoreKinds.hasOnlyPrefixes(mount, store)) {
         return FLAT_LISTING;
       }
       return store.isOnThisHost() ? NONE : EACH_DIRECTORY;
@@ -309,7 +310,7 @@ public final class SyncQueue {
                   request.depth(),
                   request.window(),
                   demand));
-      readAheadMethods.put(mount.mountId(), ReadAheadMethod.of(store));
+      readAheadMethods.put(mount.mountId(), ReadAheadMethod.of(mount, store));
       if (context.ranOutOfTime()) {
         // The store is not to blame for a call that has spent its time on something else.
         throw new MetadataException(

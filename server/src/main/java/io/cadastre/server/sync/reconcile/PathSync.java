@@ -148,7 +148,7 @@ public record PathSync(SyncContext context, Ledger ledger, Decisions writer) {
    * is wasted if it is probably absent: for a change, or below a directory that was absent before.
    */
   private boolean mayProveAncestors(SyncTarget target, Known firstMissing) {
-    return !target.store().supportsDirectories()
+    return target.hasOnlyPrefixes()
         && !firstMissing.resolution().exists()
         && context.how().origin() == SyncContext.How.Origin.ACCESS
         && !context.freshness().absent().wasAbsent(firstMissing.resolution());

@@ -329,7 +329,7 @@ final class SpanJoin {
   /** Decides about the entry of a subdirectory that the store has, or may have in another page. */
   private void compare(Child child, UfsStatus shown, byte[] row) throws InterruptedException {
     UfsStatus status = shown;
-    if (shown == null || (span.isImplied(child.name) && target.store().supportsDirectories())) {
+    if (shown == null || (span.isImplied(child.name) && !target.hasOnlyPrefixes())) {
       NamespacePath path = target.path().child(child.name);
       StoreLookup lookup = context.lookupWithRetries(target.at(path));
       if (lookup instanceof StoreLookup.Unknown unknown) {

@@ -4,6 +4,7 @@ import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.server.mount.MountedFileSystems;
+import io.cadastre.server.mount.StoreKinds;
 import io.cadastre.ufs.spi.UnderFileSystem;
 
 /** A path in a mount, and where that is in the store. */
@@ -29,6 +30,11 @@ public record SyncTarget(MountPoint mount, UnderFileSystem store, NamespacePath 
   /** Limits the concurrency for a store on this host, whose requests cost only processor time. */
   public int atOnce(int allowed, int onThisHost) {
     return store.isOnThisHost() ? Math.min(allowed, Math.max(1, onThisHost)) : allowed;
+  }
+
+  /** See {@link StoreKinds#hasOnlyPrefixes}. */
+  public boolean hasOnlyPrefixes() {
+    return StoreKinds.hasOnlyPrefixes(mount, store);
   }
 
   public boolean isRoot() {

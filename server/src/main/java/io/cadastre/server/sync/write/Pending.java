@@ -82,8 +82,7 @@ public record Pending(
    * then hides the file.
    */
   boolean stays(SyncContext context, AppliedView view, byte[] row) {
-    boolean isBlocked =
-        decision instanceof SyncDecision.Replace && directory.store().supportsDirectories();
+    boolean isBlocked = decision instanceof SyncDecision.Replace && !directory.hasOnlyPrefixes();
     return (!isBlocked && EntryCounter.staysForIncomplete(view, decision, row))
         || (decision instanceof SyncDecision.Delete
             && context

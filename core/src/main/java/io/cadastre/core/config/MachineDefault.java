@@ -34,7 +34,8 @@ enum MachineDefault {
       "8 x usable cores, from 32 to 512",
       machine -> clamp(8 * usableCores(machine), 32, 512),
       ""),
-  // Half of them exceed a bucket's 64 connections. A thread exists only while it is needed.
+  // Half of them exceed a bucket's 64 connections on a small machine. A thread exists only while it
+  // is needed.
   SYNC_ACCESS_THREADS(
       "cores and memory",
       "10 x usable cores, from 160 to 4096",
@@ -44,6 +45,11 @@ enum MachineDefault {
       "cores and memory",
       "10 x usable cores, from 32 to 4096",
       machine -> clamp(10 * usableCores(machine), 32, 4096),
+      ""),
+  SYNC_CONCURRENCY(
+      "cores and memory",
+      "usable cores / 2, from 6 to 24",
+      machine -> clamp(usableCores(machine) / 2, 6, 24),
       ""),
   PLANNER_THREADS("cores", "max(2, cores)", machine -> clamp(machine.cores(), 2, 1024), ""),
   SYNC_THREADS("cores", "max(4, cores)", machine -> clamp(machine.cores(), 4, 4096), ""),

@@ -64,12 +64,13 @@ public interface SyncKeys {
       key(
               "cadastre.master.metadata.sync.concurrency.level",
               ValueTypes.integer(1, 1024, "directories"))
-          .defaultValue("6")
+          .machineDefault(MachineDefault.SYNC_CONCURRENCY)
           .doc(
               "The maximum number of directories or key ranges that one recursive sync"
                   + " processes concurrently. It uses only threads that no other sync is waiting for."
                   + " On a local disk it uses at most half of the processors (see the mount option"
-                  + " file.parallel).");
+                  + " file.parallel). If this key is set, a load of a bucket keeps four times as many"
+                  + " requests in flight. Otherwise their number follows the store's latency.");
 
   ConfigKey<Integer> SYNC_EXECUTOR_POOL_SIZE =
       key(

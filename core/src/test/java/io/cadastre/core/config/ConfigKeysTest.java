@@ -54,7 +54,7 @@ class ConfigKeysTest {
       cadastre.master.metadata.sync.invalidated.rate = 50
       cadastre.master.metadata.sync.tasks.running = 2
       cadastre.master.metadata.sync.tasks.kept = 100
-      cadastre.master.metadata.sync.concurrency.level = 6
+      cadastre.master.metadata.sync.concurrency.level = usable cores / 2, from 6 to 24
       cadastre.master.metadata.sync.executor.pool.size = max(4, cores)
       cadastre.master.metadata.sync.access.pool.size = 10 x usable cores, from 160 to 4096
       cadastre.master.metadata.sync.read.ahead = 16

@@ -88,11 +88,20 @@ record SyncParts(
         configuration.get(ConfigKeys.SYNC_DELETES_SPILL_MAX),
         spillDirectory,
         configuration.get(ConfigKeys.SYNC_CONCURRENCY_LEVEL),
+        ranges(configuration),
         configuration.get(ConfigKeys.SYNC_DIRECTORIES_IN_MEMORY),
         BUSY_WAIT_MILLIS,
         configuration.get(ConfigKeys.SYNC_RETRY_TIMEOUT).toMillis(),
         MemoryGauges.pool(configuration, MemoryBound.SYNC_QUEUES, metrics),
         MemoryGauges.pool(configuration, MemoryBound.SYNC_RUNS, metrics));
+  }
+
+  private static SyncSettings.Ranges ranges(Configuration configuration) {
+    return configuration.isSet(ConfigKeys.SYNC_CONCURRENCY_LEVEL)
+        ? SyncSettings.Ranges.fixed(configuration.get(ConfigKeys.SYNC_CONCURRENCY_LEVEL))
+        : SyncSettings.Ranges.adaptive(
+            configuration.get(ConfigKeys.SYNC_EXECUTOR_POOL_SIZE),
+            configuration.get(ConfigKeys.SYNC_UFS_PREFETCH_POOL_SIZE));
   }
 
   private static SyncPools pools(

@@ -230,11 +230,14 @@ public final class MountedFileSystems implements AutoCloseable {
 
   /** The limit on the concurrent requests to a mount's store. Opens no store. */
   public int concurrency(MountPoint mount) {
-    List<MountOption> option =
-        mount.options().stream()
-            .filter(one -> one.name().equals(UfsSettings.REQUESTS_CONCURRENCY))
-            .toList();
-    return MountLimits.of(resolve(option)).concurrency().orElse(settings.threadsPerMount());
+    return limits(mount).concurrency().orElse(settings.threadsPerMount());
+  }
+
+  /** The limits in a mount's options. Opens no store, and reads no secret. */
+  public MountLimits limits(MountPoint mount) {
+    Set<String> names = Set.of(UfsSettings.REQUESTS_CONCURRENCY, UfsSettings.REQUESTS_PER_SECOND);
+    return MountLimits.of(
+        resolve(mount.options().stream().filter(one -> names.contains(one.name())).toList()));
   }
 
   /** See {@link SecretOptions#check(String, String, Set)}. */

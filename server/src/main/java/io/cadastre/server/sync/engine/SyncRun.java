@@ -112,7 +112,7 @@ public final class SyncRun {
 
   private int maxOpen() {
     if (planner.isFlat() && !context.how().onAccess()) {
-      return Planner.RANGES_PER_THREAD * context.settings().concurrency();
+      return planner.wantedRanges();
     }
     return target.atOnce(
         WINDOW, context.pace().givesWay() ? 1 : Runtime.getRuntime().availableProcessors());

@@ -17,6 +17,7 @@ import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.sync.source.KeyRange;
 import io.cadastre.server.sync.source.Listing;
+import io.cadastre.server.sync.source.RangeCount;
 import io.cadastre.server.sync.source.RangeSplitter;
 import io.cadastre.ufs.spi.UfsException;
 import java.util.Iterator;
@@ -36,9 +37,6 @@ import java.util.stream.Collectors;
  * large ones are planned in turn. Thread-safe.
  */
 public final class Planner {
-  /** There are several, because ranges differ in size and each has only one page in flight. */
-  public static final int RANGES_PER_THREAD = 4;
-
   /** An estimate reads this many directories, and assumes that the others are alike. */
   private static final int MAX_ESTIMATED = 10_000;
 
@@ -52,6 +50,7 @@ public final class Planner {
   private final boolean recursive;
   private final boolean flat;
   private final int pageKeys;
+  private final RangeCount rangeCount;
   private final Work work;
   private final WindowListing window;
   private final AtomicBoolean first = new AtomicBoolean(true);
@@ -81,6 +80,7 @@ public final class Planner {
     this.work = work;
     this.flat = recursive && target.store().supportsFlatListing() && !isSmallAudit();
     this.pageKeys = target.store().flatPageKeys();
+    this.rangeCount = RangeCount.of(context, target);
   }
 
   private boolean isSmallAudit() {
@@ -362,7 +362,9 @@ public final class Planner {
   private List<KeyRange> storeRanges(SyncTarget top) {
     try {
       return KeyRange.ALL.cut(
-          top.store().splitPoints(top.storePath(), wantedRanges(), context.storeDeadline()));
+          top.store()
+              .splitPoints(
+                  top.storePath(), context.settings().ranges().initial(), context.storeDeadline()));
     } catch (UfsException e) {
       if (e.retryable()) {
         return List.of(KeyRange.ALL);
@@ -371,12 +373,13 @@ public final class Planner {
     }
   }
 
-  private int wantedRanges() {
-    return RANGES_PER_THREAD * context.settings().concurrency();
+  /** How many ranges the run should list concurrently now. */
+  public int wantedRanges() {
+    return rangeCount.wanted();
   }
 
   private void list(Scan scan, List<KeyRange> ranges, boolean frugal) {
-    RangeSplitter splitter = new RangeSplitter(wantedRanges(), frugal);
+    RangeSplitter splitter = new RangeSplitter(rangeCount, frugal);
     for (KeyRange range : ranges) {
       context.retries().allowBriefly();
       work.add(scan, new Listing(context, scan.top(), range, splitter.add()));

@@ -39,6 +39,11 @@ public final class ListingsAhead {
     return threads != null;
   }
 
+  /** The entries that all syncs together may prefetch. */
+  public int capacity() {
+    return most;
+  }
+
   /** Whether a page of this many entries would fit now. */
   public boolean hasRoom(int entries) {
     return isOn() && room.availablePermits() >= Math.max(PAGE, entries);

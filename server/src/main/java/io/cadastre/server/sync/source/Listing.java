@@ -37,6 +37,7 @@ public final class Listing implements AutoCloseable {
   private final Stretch stretch = new Stretch();
   private UfsListing directory;
   private UfsFlatListing keys;
+  private RangeCount.Meter meter;
   private String after;
   private String lastReadable;
   private String endAt;
@@ -90,6 +91,7 @@ public final class Listing implements AutoCloseable {
   private final class Requests implements PagesAhead.Source<Response> {
     @Override
     public Response ask() {
+      long startNanos = System.nanoTime();
       if (directory == null && keys == null) {
         open();
       }
@@ -101,6 +103,7 @@ public final class Listing implements AutoCloseable {
       }
       context.progress().add(Count.LISTINGS);
       UfsFlatListing.Page listed = keys.next(context.storeDeadline());
+      meter.page(listed.entries().size(), System.nanoTime() - startNanos, listed.last());
       context.retries().allow();
       // A new listing starts after the last readable key, so it may repeat unreadable ones.
       List<UnreadableEntry> unreadable =
@@ -128,6 +131,7 @@ public final class Listing implements AutoCloseable {
       stretch.begin();
       if (isFlat()) {
         String start = lastReadable.isEmpty() ? null : lastReadable;
+        meter = part.newMeter();
         keys = top.store().listFlat(top.storePath(), start, endAt, context.storeDeadline());
       } else {
         context.progress().add(Count.LISTINGS);

@@ -35,7 +35,7 @@ public final class RangeSplitter {
   /** A frugal run never has more than one split for this many pages. */
   private static final int FRUGAL_PAGES_PER_SPLIT = 5;
 
-  private final int wanted;
+  private final RangeCount count;
   private final boolean frugal;
   // Guarded by this.
   private final Set<Part> parts = new HashSet<>();
@@ -54,11 +54,11 @@ public final class RangeSplitter {
   private record Guess(String point, double pages) {}
 
   /**
-   * @param wanted how many ranges should be listed concurrently
+   * @param count how many ranges should be listed concurrently
    * @param frugal whether the listing may be short, so that even the first splits must be earned
    */
-  public RangeSplitter(int wanted, boolean frugal) {
-    this.wanted = wanted;
+  public RangeSplitter(RangeCount count, boolean frugal) {
+    this.count = count;
     this.frugal = frugal;
   }
 
@@ -104,6 +104,10 @@ public final class RangeSplitter {
       }
     }
 
+    RangeCount.Meter newMeter() {
+      return count.newMeter();
+    }
+
     /** The range has ended. */
     void remove() {
       synchronized (RangeSplitter.this) {
@@ -114,7 +118,7 @@ public final class RangeSplitter {
 
   /** Only the largest ranges are split, and only while ranges are missing. */
   private boolean isDue(double expectedPages) {
-    int missing = wanted - parts.size();
+    int missing = count.wanted() - parts.size();
     return missing > 0
         && (!frugal || splits < pages / FRUGAL_PAGES_PER_SPLIT)
         && splits < pages / PAGES_PER_SPLIT + (long) SPLITS_PER_MISSING_RANGE * missing

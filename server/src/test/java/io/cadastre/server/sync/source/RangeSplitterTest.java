@@ -2,10 +2,12 @@ package io.cadastre.server.sync.source;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cadastre.server.sync.run.SyncSettings.Ranges;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -93,7 +95,20 @@ class RangeSplitterTest {
   @ParameterizedTest
   @MethodSource("buckets")
   void mostRangesStayBusyForFewExtraRequests(Bucket bucket) {
-    RangeSplitter splitter = new RangeSplitter(RANGES, false);
+    list(bucket, RANGES, 0.85, 1.02);
+  }
+
+  @ParameterizedTest
+  @MethodSource("buckets")
+  void aFirstLoadOfASlowStoreAddsRanges(Bucket bucket) {
+    list(bucket, 4 * RANGES, 0.5, 1.05);
+  }
+
+  /** A page takes 120 ms. */
+  private static void list(Bucket bucket, int maxRanges, double minShare, double maxRequests) {
+    RangeCount count = new RangeCount(new Ranges(RANGES, maxRanges, 16), PAGE, OptionalInt.empty());
+    count.newMeter().page(PAGE, 120_000_000, false);
+    RangeSplitter splitter = new RangeSplitter(count, false);
     List<Range> ranges = new ArrayList<>();
     for (KeyRange range : KeyRange.ALL.cut(bucket.points())) {
       long first = bucket.upTo(range.startAfter());
@@ -102,13 +117,15 @@ class RangeSplitterTest {
     long rounds = 0;
     long requests = 0;
     for (; !ranges.isEmpty(); rounds++) {
-      assertThat(ranges).hasSizeLessThanOrEqualTo(RANGES);
+      assertThat(ranges).hasSizeLessThanOrEqualTo(maxRanges);
       requests += ranges.size();
       ranges = ranges.stream().flatMap(range -> listPage(bucket, range)).toList();
     }
     long pages = KEYS / PAGE;
-    assertThat((double) pages / RANGES / rounds).as("share of the ideal rate").isGreaterThan(0.85);
-    assertThat((double) requests / pages).as("requests per page").isBetween(1.0, 1.02);
+    assertThat((double) pages / maxRanges / rounds)
+        .as("share of the ideal rate")
+        .isGreaterThan(minShare);
+    assertThat((double) requests / pages).as("requests per page").isBetween(1.0, maxRequests);
   }
 
   /** Returns what is left of the range. */

@@ -81,6 +81,11 @@ public record S3Options(
   static final String CA_FILE = "s3.ca.file";
   static final String RETRIES_MAX = "s3.retries.max";
   static final String CONNECTIONS_MAX = "s3.connections.max";
+
+  /** Twice the ranges of a load. A connection is opened only when a request needs it. */
+  private static final int DEFAULT_CONNECTIONS =
+      Math.max(64, Math.min(512, 16 * Runtime.getRuntime().availableProcessors()));
+
   static final String CONNECT_TIMEOUT = "s3.connect.timeout";
   static final String REQUEST_TIMEOUT = "s3.request.timeout";
   static final String SINGLE_COPY_MAX = "s3.single.copy.max";
@@ -181,7 +186,7 @@ public record S3Options(
         settings.option(CA_FILE).map(Path::of),
         number(settings, RETRIES_MAX, 0, 20, 5),
         settings.option(RETRIES_MAX).isEmpty(),
-        number(settings, CONNECTIONS_MAX, 1, 1_000, 64),
+        number(settings, CONNECTIONS_MAX, 1, 1_000, DEFAULT_CONNECTIONS),
         value(settings, CONNECT_TIMEOUT, TIMEOUTS, "5s"),
         value(settings, REQUEST_TIMEOUT, TIMEOUTS, "30s"),
         value(settings, SINGLE_COPY_MAX, COPIES, "128MB"),

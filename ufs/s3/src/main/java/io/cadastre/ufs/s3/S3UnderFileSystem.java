@@ -287,6 +287,11 @@ final class S3UnderFileSystem extends ObjectUnderFileSystem {
   }
 
   @Override
+  public int maxConnections() {
+    return bucket.options().connectionsMax();
+  }
+
+  @Override
   public boolean isHalfRenamed(String source, String destination, StoreDeadline deadline) {
     Optional<StampedObject> original =
         StampedObject.read(bucket, bucket.keyOf(UfsPath.check(source)), deadline);

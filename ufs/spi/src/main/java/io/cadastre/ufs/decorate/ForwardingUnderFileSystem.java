@@ -360,6 +360,11 @@ abstract class ForwardingUnderFileSystem implements UnderFileSystem {
   }
 
   @Override
+  public int maxConnections() {
+    return store.maxConnections();
+  }
+
+  @Override
   public int flatPageKeys() {
     return store.flatPageKeys();
   }

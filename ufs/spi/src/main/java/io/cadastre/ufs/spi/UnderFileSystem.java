@@ -470,6 +470,11 @@ public interface UnderFileSystem extends AutoCloseable {
     return 1_000;
   }
 
+  /** The concurrent requests beyond which further ones wait for a connection. No I/O. */
+  default int maxConnections() {
+    return Integer.MAX_VALUE;
+  }
+
   /** Whether a range of one page takes about one request, wherever it begins. No I/O. */
   default boolean hasCheapRanges() {
     return true;

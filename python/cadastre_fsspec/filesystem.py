@@ -84,13 +84,16 @@ class CadastreFileSystem(MetadataMethods):
     # Changes of names
 
     def mkdir(self, path: PathLike, create_parents: bool = True, exist_ok: bool = False, **kwargs: Any) -> None:
-        if not exist_ok and self._is_taken(normalize(path)):
-            raise FileExistsError(f"File exists: {normalize(path)}")
+        name = normalize(path)
+        # The change looks a new name up in the store, so only a loaded entry needs a check of its own.
+        taken = not exist_ok and self._namespace.may_be_loaded(name) and self._is_taken(name)
         try:
-            self._namespace.create("mkdir", normalize(path), create_parents)
+            taken = taken or not self._namespace.create("mkdir", name, create_parents)["changed"]
         except FileExistsError:
             if not (exist_ok and self.isdir(path)):
                 raise
+        if taken and not exist_ok:
+            raise FileExistsError(f"File exists: {name}")
 
     def _is_taken(self, path: str) -> bool:
         """Another program may have deleted it. A directory in a bucket is not checked, because writers create theirs repeatedly."""

@@ -115,6 +115,16 @@ class Namespace:
         totals: Entry = self._masters.get("count", {"path": path, "skipSync": "true"}, {}, json.load)
         return totals
 
+    def may_be_loaded(self, path: str) -> bool:
+        """False if the cluster has no entry at this path. Sends no request to the store."""
+        try:
+            self.loaded_totals(path)
+        except (OSError, NoAnswer) as error:  # Early releases lack `skipSync`.
+            if isinstance(error, NoAnswer) and error.temporary:
+                raise
+            return not isinstance(error, FileNotFoundError)
+        return True
+
     def status_within(self, path: str, sync_interval: str) -> Entry:
         """The status at this sync interval, even inside a table."""
         return for_fsspec(self._masters.get("status", {"path": path, "sync-interval": sync_interval}, {}, json.load))

@@ -154,6 +154,12 @@ public final class FormatVersion {
   /** From this level on, an event source records where its unfinished writes are in the log. */
   public static final int UNFINISHED_WRITES = 14;
 
+  /**
+   * From this level on, the new parents of an upload get no markers, and an intent may write or
+   * delete only markers.
+   */
+  public static final int IMPLIED_DIRECTORIES = 14;
+
   private FormatVersion() {}
 
   /** The oldest release that supports a level up to {@link #LEVEL}. */

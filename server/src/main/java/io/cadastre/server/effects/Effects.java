@@ -48,6 +48,7 @@ public record Effects(AppliedView view, LongSupplier ids, long nowMillis) {
       AppliedView view, NamespacePath path, List<JournalRecord> own) {
     List<JournalRecord> records = withMoves(view, own);
     records.addAll(Invalidations.ofAdopted(view, own));
+    records.addAll(Invalidations.ofDeletedUploads(view, own));
     boolean hasEvents =
         view.mounts()
             .resolve(path)
@@ -151,9 +152,11 @@ public record Effects(AppliedView view, LongSupplier ids, long nowMillis) {
           case LEFT_AT_DESTINATION ->
               List.of(new RenameLeftovers(this, effect).atDestination(), abandoned(planned));
         };
-    return Stream.concat(
-            parts.stream().flatMap(List::stream), discovered(conclusion.discoveries()).stream())
-        .toList();
+    List<JournalRecord> records = new ArrayList<>();
+    parts.forEach(records::addAll);
+    records.addAll(Invalidations.ofDeletedUploads(view, records));
+    records.addAll(discovered(conclusion.discoveries()));
+    return records;
   }
 
   /** The records for what a change has found, also before its end. */

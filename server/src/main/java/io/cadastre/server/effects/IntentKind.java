@@ -13,7 +13,14 @@ public enum IntentKind {
   /** Two store paths: source and destination; what the destination has before is removed. */
   RENAME,
   /** One store path; the state after holds the attributes. */
-  SET_ATTRIBUTES;
+  SET_ATTRIBUTES,
+  /** Store paths: directories whose markers are written or deleted. No entry changes. */
+  MARKERS;
+
+  /** Whether it removes the entries at its store paths, or may do so in an undo. */
+  public boolean removesEntries() {
+    return this == DELETE || this == DELETE_FILES || changesAllBelow();
+  }
 
   /** Whether what lies below a store path changes with it. */
   boolean changesAllBelow() {

@@ -18,6 +18,7 @@ import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.cache.DirectoryState;
 import io.cadastre.server.cache.Overrides;
+import io.cadastre.server.mount.ImpliedDirectories;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -175,14 +176,11 @@ public final class Invalidations {
    */
   static List<JournalRecord> ofMoved(AppliedView view, long directoryId) {
     Overrides above = Overrides.NONE;
-    Deque<String> names = new ArrayDeque<>();
     for (long id = directoryId; id != InodeRow.ROOT_ID; ) {
-      DirectoryRow place = DirectoryRow.decode(view.get(Family.DIRECTORIES, KeyLayout.id(id)));
-      names.push(KeyLayout.text(place.name()));
-      id = place.parentId();
+      id = place(view, id).parentId();
       above = above.and(Overrides.ofSubtree(DirectoryState.read(view, id)));
     }
-    NamespacePath path = NamespacePath.of("/" + String.join("/", names));
+    NamespacePath path = pathOf(view, directoryId);
     Overrides own = Overrides.ofSubtree(DirectoryState.read(view, directoryId));
     List<JournalRecord> records = new ArrayList<>();
     boolean contended =
@@ -198,6 +196,60 @@ public final class Invalidations {
       records.addAll(EvidenceRule.outdatedSubtree(view, directoryId, above.outdated()));
     }
     return records;
+  }
+
+  private static DirectoryRow place(AppliedView view, long directoryId) {
+    return DirectoryRow.decode(view.get(Family.DIRECTORIES, KeyLayout.id(directoryId)));
+  }
+
+  private static NamespacePath pathOf(AppliedView view, long directoryId) {
+    Deque<String> names = new ArrayDeque<>();
+    for (long id = directoryId; id != InodeRow.ROOT_ID; ) {
+      DirectoryRow place = place(view, id);
+      names.push(KeyLayout.text(place.name()));
+      id = place.parentId();
+    }
+    return NamespacePath.of("/" + String.join("/", names));
+  }
+
+  /**
+   * Invalidates the directories that may have existed only for an upload, which has ended without a
+   * commit.
+   */
+  static List<JournalRecord> ofAbandoned(AppliedView view, NamespacePath upload) {
+    return ImpliedDirectories.withoutFilesAbove(view, upload).stream()
+        .map(directory -> ofEntry(view, directory.parentId(), directory.path().name()))
+        .toList();
+  }
+
+  /** As {@link #ofAbandoned}, for the incomplete files that these records delete. */
+  static List<JournalRecord> ofDeletedUploads(AppliedView view, List<JournalRecord> effect) {
+    List<JournalRecord> records = new ArrayList<>();
+    for (JournalRecord record : effect) {
+      if (record.hasDeleteInode()) {
+        DeleteInode deleted = record.getDeleteInode();
+        records.addAll(ofDeleted(view, deleted.getParentId(), deleted.getName()));
+      } else if (record.hasDetachSubtree()) {
+        DetachSubtree deleted = record.getDetachSubtree();
+        records.addAll(ofDeleted(view, deleted.getParentId(), deleted.getName()));
+      }
+    }
+    return records;
+  }
+
+  private static List<JournalRecord> ofDeleted(AppliedView view, long parentId, ByteString name) {
+    if (!view.hasTotals() || view.totals(parentId).incompleteFiles() == 0) {
+      return List.of();
+    }
+    byte[] row = view.get(Family.CHILDREN, KeyLayout.child(parentId, name.toByteArray()));
+    boolean isUpload =
+        row != null
+            && (InodeRow.isDirectory(row)
+                ? view.totals(InodeRow.id(row)).incompleteFiles() > 0
+                : InodeRow.body(row).getIncomplete());
+    return isUpload
+        ? ofAbandoned(view, pathOf(view, parentId).child(name.toStringUtf8()))
+        : List.of();
   }
 
   /**

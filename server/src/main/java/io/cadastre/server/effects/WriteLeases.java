@@ -87,9 +87,13 @@ public final class WriteLeases {
    * object.
    */
   public static List<JournalRecord> abort(AppliedView view, NamespacePath file, Caller caller) {
-    return ending(view, file, caller, caller.superuser())
-        .map(end -> List.of(end, Invalidations.ofPath(view, file)))
-        .orElse(List.of());
+    List<JournalRecord> records = new ArrayList<>();
+    ending(view, file, caller, caller.superuser()).ifPresent(records::add);
+    if (!records.isEmpty()) {
+      records.add(Invalidations.ofPath(view, file));
+      records.addAll(Invalidations.ofAbandoned(view, file));
+    }
+    return records;
   }
 
   /** Turns a lease into an invalidation, also for the other mounts and clusters of its store. */
@@ -100,6 +104,7 @@ public final class WriteLeases {
         view.mounts().resolve(file).filter(on -> !on.mount().inactive());
     if (mount.isPresent()) {
       records.add(Invalidations.ofPath(view, file));
+      records.addAll(Invalidations.ofAbandoned(view, file));
       records.addAll(
           ChangedPlaces.of(view, mount.get().mount().mountId(), mount.get().relativePath()));
     }

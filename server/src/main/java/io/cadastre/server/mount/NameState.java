@@ -14,8 +14,8 @@ public enum NameState {
   /** The mount leaves it out. The store may have it, so it keeps its permissions. */
   EXCLUDED,
   /**
-   * A directory that stays without its store, for a mount or for permissions that a user has
-   * chosen.
+   * A directory that stays without its store: for a mount, for permissions that a user has chosen,
+   * or for the upload of its first file.
    */
   KEPT,
   /** A file that a client is writing. No sync compares it. */

@@ -3,6 +3,7 @@ package io.cadastre.server.mount;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeBodyOrBuilder;
+import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
@@ -115,7 +116,7 @@ public final class NameStates {
         return NameState.EXCLUDED;
       }
       if (!inStore) {
-        return body != null && mount.isBucket() && KeptDirectories.holdsOne(view, id, body)
+        return body != null && mount.isBucket() && isKept(name, body)
             ? NameState.KEPT
             : NameState.ABSENT;
       }
@@ -123,6 +124,13 @@ public final class NameStates {
         return NameState.PRESENT;
       }
       return canHold(name) ? NameState.NOT_LOADED : NameState.SKIPPED;
+    }
+
+    private boolean isKept(String name, InodeBody body) {
+      return body.getKind() == InodeKind.DIRECTORY
+          && ((fits(path, name)
+                  && ImpliedDirectories.awaitsUpload(view, mount, path.child(name), body.getId()))
+              || KeptDirectories.holdsOne(view, id, body));
     }
 
     public boolean excludes(String name) {

@@ -29,7 +29,8 @@ import java.util.stream.IntStream;
  * The syncs and attempts of one change. The paths that it depends on are synced first if they are
  * due. A new path in a bucket is not, because the store looks it up under the change's lock anyway.
  * That path is synced only after a refusal, and the change is planned again if the sync has found
- * something. Its steps run one after the other, and never block.
+ * something. An upload is always planned again, because it then may replace an object that is still
+ * not loaded. Its steps run one after the other, and never block.
  */
 final class ChangeRun {
   private static final CompletableFuture<String> NOTHING = CompletableFuture.completedFuture("");
@@ -37,6 +38,7 @@ final class ChangeRun {
   private final Leadership leadership;
   private final CallContext call;
   private final CallRequest request;
+  private final Operation operation;
   private final List<NamespacePath> paths;
   private final SyncService sync;
   private final ResponseFilter filter;
@@ -57,6 +59,7 @@ final class ChangeRun {
     this.leadership = leadership;
     this.call = call;
     this.request = request;
+    this.operation = operation;
     this.paths = paths;
     this.sync = sync;
     this.filter = filter;
@@ -70,13 +73,14 @@ final class ChangeRun {
                 .map(MountResolution::mount)
                 .filter(on -> on.isBucket() && on.writable())
                 .isPresent();
-        if (inBucket && operation.storeChecksNewPath(view, path, call.caller())) {
+        if (inBucket && operation.storeChecksNewPath(path)) {
           resolve(view, path)
               .filter(found -> !found.exists() && HiddenEntries.first(view, found).isEmpty())
               .ifPresent(found -> postponed.put(path, found.existingDepth()));
         }
       }
     }
+    operation.setSyncPostponed(!postponed.isEmpty());
   }
 
   private Optional<Resolution> resolve(AppliedView view, NamespacePath path) {
@@ -155,7 +159,9 @@ final class ChangeRun {
     Map<NamespacePath, Integer> before = Map.copyOf(postponed);
     List<NamespacePath> due = List.copyOf(postponed.keySet());
     postponed.clear();
-    return syncPaths(due, request.getChangeSync()).thenApply(unused -> hasChanged(before));
+    operation.setSyncPostponed(false);
+    return syncPaths(due, request.getChangeSync())
+        .thenApply(unused -> request.getCreateFile().getOverwrite() || hasChanged(before));
   }
 
   private boolean hasChanged(Map<NamespacePath, Integer> existing) {

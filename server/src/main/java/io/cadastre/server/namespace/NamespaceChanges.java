@@ -28,6 +28,7 @@ final class NamespaceChanges {
   private final OperationFactory.Parts parts;
   private final SyncService sync;
   private final ResponseFilter filter;
+  private final MarkerCleanup markers;
 
   NamespaceChanges(
       LeadershipSource leaderships,
@@ -40,6 +41,7 @@ final class NamespaceChanges {
     this.parts = parts;
     this.sync = sync;
     this.filter = filter;
+    this.markers = new MarkerCleanup(transactions, parts.stores());
   }
 
   /**
@@ -80,7 +82,13 @@ final class NamespaceChanges {
         .handle(
             (unused, failure) ->
                 failure == null
-                    ? transactions.runAgainAfterSync(leadership, call, operation, run::syncAfter)
+                    ? markers.around(
+                        leadership,
+                        call,
+                        request,
+                        () ->
+                            transactions.runAgainAfterSync(
+                                leadership, call, operation, run::syncAfter))
                     : transactions.refuse(
                         leadership, call, filter.syncError(caller, paths, failure)))
         .thenCompose(Function.identity())

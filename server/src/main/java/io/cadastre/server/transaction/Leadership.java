@@ -39,6 +39,7 @@ public final class Leadership implements AutoCloseable {
   private final OpenIntents intents = new OpenIntents();
   private final InFlightOperations inFlight = new InFlightOperations(intents);
   private final KeyHistory keys;
+  private final KnownMarkers markers = new KnownMarkers();
   private final ReadOnlyGate readOnly;
   private volatile boolean closed;
 
@@ -78,6 +79,10 @@ public final class Leadership implements AutoCloseable {
 
   public KeyHistory keys() {
     return keys;
+  }
+
+  public KnownMarkers markers() {
+    return markers;
   }
 
   public LockTable locks() {

@@ -27,9 +27,15 @@ public interface Operation {
    * Whether one of those paths needs no sync first if it is in a bucket and the namespace lacks it,
    * because the operation's change of the store looks it up and refuses what is in the way.
    */
-  default boolean storeChecksNewPath(AppliedView view, NamespacePath path, Caller caller) {
+  default boolean storeChecksNewPath(NamespacePath path) {
     return false;
   }
+
+  /**
+   * Says whether the next attempt runs without the sync of such a path. It is repeated after that
+   * sync if it is refused.
+   */
+  default void setSyncPostponed(boolean postponed) {}
 
   /**
    * The locks it needs, as far as can be told from this view. Called before each attempt.

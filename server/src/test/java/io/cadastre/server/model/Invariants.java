@@ -71,6 +71,9 @@ final class Invariants {
             + " or looked up."),
     GUARD("However reads are split, deletes beyond the guard's limit wait for confirmation."),
     CLOSED("No sequence of a user's calls lets that user read bytes that were closed to them."),
+    DIRECTORIES(
+        "A directory stays until it is deleted, unless it exists only for an upload that fails."),
+    MARKERS("A directory of a bucket that has a file has no marker of Cadastre's."),
     WRITERS("A new file belongs to its writer, even if a sync finds it before its commit."),
     FEED(
         "A consumer of a feed equals the namespace, with no change missed, repeated or reordered."),

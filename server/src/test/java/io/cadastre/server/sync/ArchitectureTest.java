@@ -137,8 +137,6 @@ class ArchitectureTest {
   static final ArchRule ONLY_STORE_KINDS_ASKS_A_STORE_FOR_ITS_KIND =
       noClasses()
           .that(DescribedPredicate.not(belongToAnyOf(StoreKinds.class)))
-          .and()
-          .haveNameNotMatching(".*[.](CreateChange|StoreChangePlanner)")
           .should()
           .callMethodWhere(calls(UnderFileSystem.class, "supportsDirectories"));
 

@@ -16,7 +16,7 @@ record Cost(int requests, int uploads, int directories, long calls) {
   /** One lookup for a directory of its name, and one for the time and ETag that it has got. */
   private static final int PER_UPLOAD = 2;
 
-  /** The marker, the lookups of its name and its parent, and its first listing. */
+  /** The lookup of its name, the marker and its deletion, and its first listing. */
   private static final int PER_DIRECTORY = 4;
 
   /**

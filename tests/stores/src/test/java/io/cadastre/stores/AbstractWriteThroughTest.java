@@ -266,7 +266,8 @@ abstract class AbstractWriteThroughTest {
     Done created = client.createFile(path("d/new"), FileOptions.DEFAULT.withParents(true)).value();
     assertThat(created.getStoreUri()).isEqualTo(store.uri() + "/" + inStore("d/new"));
     assertThat(status("d/new").getIncomplete()).isTrue();
-    storeHas("d d");
+    // A bucket gets the directory with the object.
+    storeHas(store.uri().startsWith("s3:") ? new String[0] : new String[] {"d d"});
     assertThat(code(() -> client.completeFile(path("d/new"), CompleteOptions.DEFAULT)))
         .isEqualTo(ErrorCode.FILE_STATE);
 

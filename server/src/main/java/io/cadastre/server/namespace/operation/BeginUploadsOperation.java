@@ -7,7 +7,6 @@ import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.JournalRecord;
-import io.cadastre.server.access.Caller;
 import io.cadastre.server.access.PathResolver;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.effects.WriteLeases;
@@ -42,7 +41,7 @@ public final class BeginUploadsOperation implements Operation {
   }
 
   @Override
-  public boolean storeChecksNewPath(AppliedView view, NamespacePath path, Caller caller) {
+  public boolean storeChecksNewPath(NamespacePath path) {
     return true;
   }
 

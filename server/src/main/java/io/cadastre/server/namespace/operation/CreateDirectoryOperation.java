@@ -4,6 +4,7 @@ import io.cadastre.core.api.proto.CreateDirectory;
 import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.inode.proto.Xattr;
@@ -13,6 +14,7 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.server.access.Caller;
 import io.cadastre.server.access.PathResolver;
+import io.cadastre.server.access.Permissions;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.mount.KeptDirectories;
@@ -55,7 +57,7 @@ public final class CreateDirectoryOperation implements Operation {
   }
 
   @Override
-  public boolean storeChecksNewPath(AppliedView view, NamespacePath same, Caller caller) {
+  public boolean storeChecksNewPath(NamespacePath same) {
     return true;
   }
 
@@ -69,7 +71,7 @@ public final class CreateDirectoryOperation implements Operation {
   public Plan plan(PlanContext context) {
     Resolution resolution = context.resolve(path);
     if (resolution.exists()) {
-      return existing(resolution);
+      return existing(context, resolution);
     }
     if (!ParentDirectories.covered(locked, resolution, parents)) {
       return new Plan.LockAgain();
@@ -101,10 +103,25 @@ public final class CreateDirectoryOperation implements Operation {
         records, Done.newBuilder().setInodeId(directory.getId()).setChanged(true).build());
   }
 
-  private Plan existing(Resolution resolution) {
-    if (parents && resolution.isDirectory()) {
-      return new Plan.Nothing(Done.newBuilder().setInodeId(resolution.id()).build());
+  private Plan existing(PlanContext context, Resolution resolution) {
+    if (!parents || !resolution.isDirectory()) {
+      throw new MetadataException(ErrorCode.ALREADY_EXISTS, "File exists: " + path);
     }
-    throw new MetadataException(ErrorCode.ALREADY_EXISTS, "File exists: " + path);
+    return context
+        .view()
+        .mounts()
+        .resolve(path)
+        .filter(on -> on.mount().writable() && mayWrite(context.caller(), resolution))
+        .flatMap(on -> stores.keepDirectory(context, on, resolution))
+        .<Plan>map(Plan.ThroughStore::new)
+        .orElseGet(() -> new Plan.Nothing(Done.newBuilder().setInodeId(resolution.id()).build()));
+  }
+
+  /** Only a caller that could create the directory, or an entry in it, may write its marker. */
+  private static boolean mayWrite(Caller caller, Resolution directory) {
+    int rights = Permissions.WRITE | Permissions.EXECUTE;
+    return Permissions.allows(caller, InodeAccess.of(directory.body()), rights)
+        || (!directory.path().isRoot()
+            && Permissions.allows(caller, directory.parent().access(), rights));
   }
 }

@@ -45,6 +45,7 @@ public final class CreateFileOperation implements Operation {
   private final PathResolver resolver;
   private final StoreAccess stores;
   private NamespacePath locked;
+  private boolean syncPostponed;
 
   public CreateFileOperation(CreateFile request, PathResolver resolver, StoreAccess stores) {
     this.path = NamespacePath.of(request.getPath());
@@ -71,15 +72,13 @@ public final class CreateFileOperation implements Operation {
   }
 
   @Override
-  public boolean storeChecksNewPath(AppliedView view, NamespacePath same, Caller caller) {
-    return !overwrite
-        || resolver
-            .resolveUnlessBelowFile(view, path, Caller.system("internal"))
-            .filter(
-                file ->
-                    mayReplaceUnknown(
-                        view.mounts().resolve(path).orElseThrow().mount(), file, caller))
-            .isPresent();
+  public boolean storeChecksNewPath(NamespacePath same) {
+    return true;
+  }
+
+  @Override
+  public void setSyncPostponed(boolean postponed) {
+    syncPostponed = postponed;
   }
 
   /**
@@ -171,6 +170,7 @@ public final class CreateFileOperation implements Operation {
             mount,
             file,
             made.records(),
-            WriteLeases.begin(context.view(), file, context.caller(), mode.mode())));
+            WriteLeases.begin(context.view(), file, context.caller(), mode.mode()),
+            !syncPostponed || mayReplaceUnknown(mount.mount(), file, context.caller())));
   }
 }

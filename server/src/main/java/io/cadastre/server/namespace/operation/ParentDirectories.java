@@ -41,16 +41,22 @@ final class ParentDirectories {
     // Only the plan may report a file on the way, because it checks the caller's rights first.
     return resolver
         .resolveUnlessBelowFile(view, path, Caller.system("internal"))
-        .map(found -> path.ancestor(Math.min(found.existingDepth() + 1, path.depth())))
+        .map(ParentDirectories::firstMissing)
         .orElse(path);
   }
 
+  /** The path itself if it exists. */
+  private static NamespacePath firstMissing(Resolution found) {
+    return found.path().ancestor(Math.min(found.existingDepth() + 1, found.path().depth()));
+  }
+
   /**
-   * Whether the held lock covers everything that must be created. Without `parents`, that is only
-   * the path itself, even if ancestors are missing.
+   * Whether the held lock covers exactly what must be created. Without `parents`, that is only the
+   * path itself, even if ancestors are missing. A lock on a directory that has appeared during the
+   * wait would make all writers below it take turns.
    */
   static boolean covered(NamespacePath locked, Resolution resolution, boolean parents) {
-    return !parents || resolution.existingDepth() + 1 >= locked.depth();
+    return !parents || firstMissing(resolution).equals(locked);
   }
 
   /**

@@ -61,7 +61,7 @@ public final class RenameOperation implements Operation {
   }
 
   @Override
-  public boolean storeChecksNewPath(AppliedView view, NamespacePath path, Caller caller) {
+  public boolean storeChecksNewPath(NamespacePath path) {
     return path.equals(destination) && !path.equals(source);
   }
 

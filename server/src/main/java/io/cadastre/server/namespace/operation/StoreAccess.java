@@ -13,6 +13,7 @@ import io.cadastre.ufs.spi.PermissionRules;
 import io.cadastre.ufs.spi.UfsAttributes;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Makes the store's side of operations on writable mounts. Only plans: nothing is asked of a store
@@ -47,13 +48,16 @@ public interface StoreAccess {
 
   /**
    * Makes the missing directories above a file that is about to be uploaded, and no entry for it.
+   *
+   * @param mayReplaceUnknown whether the store may have an object there that the namespace lacks
    */
   StoreChange prepareUpload(
       PlanContext context,
       MountResolution mount,
       Resolution file,
       List<JournalRecord> parents,
-      List<JournalRecord> lease);
+      List<JournalRecord> lease,
+      boolean mayReplaceUnknown);
 
   /** Whether the store handles many files with few requests. */
   boolean supportsBatches(MountResolution mount);
@@ -72,6 +76,23 @@ public interface StoreAccess {
       List<NamespacePath> directories,
       List<JournalRecord> records,
       boolean mayReplaceUnknown);
+
+  /**
+   * Gives an existing directory a marker, so that it outlasts the uploads for which it exists.
+   *
+   * @return empty if the directory does not depend on uploads
+   */
+  Optional<StoreChange> keepDirectory(
+      PlanContext context, MountResolution mount, Resolution directory);
+
+  /**
+   * Deletes Cadastre's markers of these directories.
+   *
+   * @param entries locked, and each directory is above one of them
+   * @return empty if the store needs the markers
+   */
+  Optional<StoreChange> deleteMarkers(
+      MountPoint mount, List<NamespacePath> entries, List<NamespacePath> directories);
 
   /** Takes the sizes and fingerprints of uploaded objects from the store. Changes nothing there. */
   StoreChange commitObjects(MountPoint mount, List<ObjectCommit> commits);

@@ -18,7 +18,9 @@ import io.cadastre.server.effects.Discovery;
 import io.cadastre.server.effects.Ending;
 import io.cadastre.server.effects.IntentKind;
 import io.cadastre.server.mount.MountedFileSystems;
+import io.cadastre.server.mount.StoreKinds;
 import io.cadastre.server.namespace.operation.RequestedMode;
+import io.cadastre.server.transaction.KnownMarkers;
 import io.cadastre.server.transaction.PlanContext;
 import io.cadastre.server.transaction.StoreCall;
 import io.cadastre.server.transaction.StoreChange;
@@ -40,7 +42,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Creates the missing directories above a path, and the directory itself unless the target is a
  * file, whose bytes the client writes. If the store refuses a directory of the chain, the earlier
- * ones are removed.
+ * ones are removed. In a bucket, one key implies the whole chain: the file, or the marker of the
+ * last directory.
  */
 final class CreateChange implements StoreWrite {
   private static final Logger LOG = LoggerFactory.getLogger(CreateChange.class);
@@ -51,6 +54,7 @@ final class CreateChange implements StoreWrite {
   private final NamespacePath topmost;
   private final boolean file;
   private final boolean overwrite;
+  private final boolean mayReplace;
   private final boolean known;
   private final boolean withParents;
   private final List<String> directories = new ArrayList<>();
@@ -62,11 +66,13 @@ final class CreateChange implements StoreWrite {
   private final Set<Long> ownersDenied;
   private final Caller caller;
   private final MissingMarkers markers;
+  private final Optional<NewDirectories> implied;
   private final long targetId;
 
   /**
    * @param target empty for an upload that may replace a file, and gets no entry yet
    * @param own the records of the path itself
+   * @param mayReplace whether the store may have a file at the path
    */
   CreateChange(
       MountedFileSystems mounted,
@@ -77,6 +83,7 @@ final class CreateChange implements StoreWrite {
       Optional<InodeBody> target,
       RequestedMode mode,
       List<JournalRecord> own,
+      boolean mayReplace,
       Set<Long> ownersDenied,
       PlanContext context) {
     this.caller = context.caller();
@@ -87,6 +94,7 @@ final class CreateChange implements StoreWrite {
     this.path = resolution.path();
     this.file = target.filter(body -> body.getKind() == InodeKind.DIRECTORY).isEmpty();
     this.overwrite = target.isEmpty();
+    this.mayReplace = mayReplace;
     this.known = resolution.exists();
     this.ownersDenied = ownersDenied;
     this.targetId = target.map(InodeBody::getId).orElse(0L);
@@ -106,13 +114,19 @@ final class CreateChange implements StoreWrite {
       bodies.add(target.orElseThrow());
       modes.add(mode);
     }
+    implied =
+        NewDirectories.of(
+            context.view(),
+            mount.mount(),
+            mounted.of(mount.mount()).store(),
+            directories.isEmpty() ? List.of() : List.of(resolution));
     records = new ArrayList<>(parents);
     records.addAll(own);
   }
 
-  /** A file whose parents exist needs only a lookup. */
+  /** A file needs only lookups if its parents exist or need no markers. */
   StoreChange orRead() {
-    return directories.isEmpty() ? asRead() : this;
+    return file && (directories.isEmpty() || implied.isPresent()) ? asRead() : this;
   }
 
   @Override
@@ -156,6 +170,9 @@ final class CreateChange implements StoreWrite {
     if (directories.isEmpty()) {
       return Conclusion.of(Ending.CONFIRMED).and(checkNothingInTheWay(store));
     }
+    if (implied.isPresent()) {
+      return createImplied(store, implied.get());
+    }
     markers.write(store);
     Map<Long, UfsStatus> statuses = new HashMap<>();
     List<Discovery> recreated = new ArrayList<>();
@@ -167,7 +184,7 @@ final class CreateChange implements StoreWrite {
         if (e.kind() != Kind.ABSENT
             || !statuses.isEmpty()
             || !withParents
-            || store.raw().supportsDirectories()) {
+            || !StoreKinds.hasOnlyPrefixes(mount.mount(), store.raw())) {
           throw e;
         }
         restoreAncestors(store, recreated);
@@ -180,12 +197,30 @@ final class CreateChange implements StoreWrite {
     return Conclusion.of(Ending.CONFIRMED, store.raw(), statuses).and(recreated);
   }
 
+  private Conclusion createImplied(FencedStore store, NewDirectories chain) {
+    List<Discovery> recreated = chain.check(store, withParents, records);
+    if (!file) {
+      // The directory may get its marker although the request fails.
+      store.markers().set(targetId, KnownMarkers.State.POSSIBLE);
+      try {
+        store.createMarker(mount.relativePath());
+      } catch (UfsException e) {
+        throw store.failure(error(e, path));
+      }
+      store.markers().set(targetId, KnownMarkers.State.WRITTEN);
+    }
+    return Conclusion.of(Ending.CONFIRMED).and(recreated);
+  }
+
+  static MetadataException lostParent(NamespacePath path) {
+    return FencedStore.outOfSync("The parent directory no longer exists in the store", path);
+  }
+
   /** The error for a directory that the store has not created. */
   static MetadataException error(UfsException e, NamespacePath path) {
     return switch (e.kind()) {
       case EXISTS -> FencedStore.unknownToNamespace(path);
-      case ABSENT ->
-          FencedStore.outOfSync("The parent directory no longer exists in the store", path);
+      case ABSENT -> lostParent(path);
       default -> FencedStore.error(e);
     };
   }
@@ -223,7 +258,8 @@ final class CreateChange implements StoreWrite {
   /** Returns the object that the upload replaces, if the namespace lacks it. */
   private List<Discovery> checkNothingInTheWay(FencedStore store) {
     StoreLookup there = store.status(mount.relativePath());
-    if (there instanceof StoreLookup.Present present && !(overwrite && present.status().isFile())) {
+    if (there instanceof StoreLookup.Present present
+        && !(mayReplace && present.status().isFile())) {
       throw FencedStore.unknownToNamespace(path);
     }
     if (there instanceof StoreLookup.Unknown unknown) {

@@ -10,6 +10,7 @@ import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.server.mount.Exclusions;
 import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.mount.NameStates;
+import io.cadastre.server.transaction.KnownMarkers;
 import io.cadastre.server.transaction.StoreCall;
 import io.cadastre.server.transaction.StoreChange.OutcomeUnknownException;
 import io.cadastre.ufs.spi.StoreDeadline;
@@ -17,14 +18,17 @@ import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsAttributes;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsListing;
+import io.cadastre.ufs.spi.UfsPath;
 import io.cadastre.ufs.spi.UfsStatus;
 import io.cadastre.ufs.spi.UfsStep;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -43,6 +47,7 @@ final class FencedStore {
   private final NameStates names;
   private final UnderFileSystem store;
   private final StoreCall call;
+  private final LastEntries lastEntries;
   private boolean changed;
 
   FencedStore(MountedFileSystems mounted, MountPoint mount, StoreCall call) {
@@ -51,6 +56,7 @@ final class FencedStore {
     UnderFileSystem own = mounted.of(mount).store();
     this.store = call.user().isEmpty() ? own : own.impersonating(call.user());
     this.call = call;
+    this.lastEntries = new LastEntries(this, mount);
   }
 
   UnderFileSystem raw() {
@@ -61,8 +67,17 @@ final class FencedStore {
     return call;
   }
 
+  KnownMarkers markers() {
+    return call.leadership().markers();
+  }
+
+  /** The deadline of a request that changes nothing, which ends when the caller stops waiting. */
+  StoreDeadline readDeadline() {
+    return mounted.deadline(call.callerDeadlineNanos());
+  }
+
   StoreLookup status(String path) {
-    return store.status(path, mounted.deadline(call.callerDeadlineNanos()));
+    return store.status(path, readDeadline());
   }
 
   /**
@@ -72,9 +87,7 @@ final class FencedStore {
    */
   Map<String, UfsStatus> statuses(List<String> paths) {
     try {
-      return paths.isEmpty()
-          ? Map.of()
-          : store.statuses(paths, mounted.deadline(call.callerDeadlineNanos()));
+      return paths.isEmpty() ? Map.of() : store.statuses(paths, readDeadline());
     } catch (UfsException e) {
       throw unreadable(new StoreLookup.Unknown(e.getMessage(), e));
     }
@@ -93,43 +106,59 @@ final class FencedStore {
   }
 
   void createDirectories(List<String> paths) {
-    change(
-        deadline -> {
-          store.createDirectories(paths, deadline);
-          return true;
-        });
+    send(deadline -> store.createDirectories(paths, deadline));
+  }
+
+  void createMarker(String path) {
+    send(deadline -> store.createMarker(path, deadline));
+  }
+
+  /** Gives a directory a marker, unless it has one. That is no visible change. */
+  void keepDirectory(String path) {
+    boolean before = changed;
+    try {
+      createMarker(path);
+    } catch (UfsException e) {
+      if (e.kind() != UfsException.Kind.EXISTS) {
+        throw e;
+      }
+    }
+    changed = before;
+  }
+
+  void deleteMarkers(List<String> paths) {
+    send(deadline -> store.deleteMarkers(paths, deadline));
   }
 
   void deleteFiles(Map<String, String> fingerprints) {
-    change(
-        deadline -> {
-          store.deleteFiles(fingerprints, deadline);
-          return true;
-        });
+    lastEntries.keepParents(fingerprints.keySet());
+    send(deadline -> store.deleteFiles(fingerprints, deadline));
   }
 
   void delete(String path, String fingerprint) {
-    change(
-        deadline -> {
-          store.delete(path, fingerprint, deadline);
-          return true;
-        });
+    lastEntries.keepParents(Set.of(path));
+    send(deadline -> store.delete(path, fingerprint, deadline));
   }
 
   void deleteRecursive(String path) {
-    change(
-        deadline -> {
-          store.deleteRecursive(path, deadline);
-          return true;
-        });
+    lastEntries.keepParents(Set.of(path));
+    send(deadline -> store.deleteRecursive(path, deadline));
   }
 
   UfsStatus rename(String source, String destination, String fingerprint) {
+    keepSourceParent(source, destination);
     return change(deadline -> store.rename(source, destination, fingerprint, deadline));
   }
 
   UfsStatus replace(String source, String destination, String fingerprint, String replaced) {
+    keepSourceParent(source, destination);
     return change(deadline -> store.replace(source, destination, fingerprint, replaced, deadline));
+  }
+
+  private void keepSourceParent(String source, String destination) {
+    if (!UfsPath.isPrefix(UfsPath.parent(source), UfsPath.parent(destination))) {
+      lastEntries.keepParents(Set.of(source));
+    }
   }
 
   boolean isHalfRenamed(OpenIntent rename) {
@@ -142,6 +171,11 @@ final class FencedStore {
   }
 
   UfsStep.Result step(UfsStep step) {
+    if (step.action() == UfsStep.Action.PREPARE) {
+      keepSourceParent(step.path(), step.destination());
+    } else if (step.action() == UfsStep.Action.DELETE && step.position().isEmpty()) {
+      lastEntries.keepParents(Set.of(step.path()));
+    }
     return change(deadline -> store.step(step, deadline));
   }
 
@@ -172,6 +206,14 @@ final class FencedStore {
 
   UfsStatus setAttributes(String path, UfsAttributes attributes) {
     return change(deadline -> store.setAttributes(path, attributes, deadline));
+  }
+
+  private void send(Consumer<StoreDeadline> request) {
+    change(
+        deadline -> {
+          request.accept(deadline);
+          return true;
+        });
   }
 
   private <T> T change(Function<StoreDeadline, T> request) {

@@ -80,6 +80,8 @@ public final class IntentResolver {
       case DELETE_FILES -> DeleteFilesChange.look(look);
       case RENAME -> RenameLook.of(look);
       case SET_ATTRIBUTES -> AttributesLook.of(look);
+      // The namespace shows no markers, and the change can be repeated.
+      case MARKERS -> new Finding.NotDone();
     };
   }
 

@@ -12,13 +12,16 @@ import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.balance.BareChanges;
+import io.cadastre.server.mount.ImpliedDirectories;
 import io.cadastre.server.mount.MountedFileSystems;
+import io.cadastre.server.mount.StoreKinds;
 import io.cadastre.server.namespace.operation.ObjectCommit;
 import io.cadastre.server.namespace.operation.RemovalRule;
 import io.cadastre.server.namespace.operation.RequestedMode;
 import io.cadastre.server.namespace.operation.StoreAccess;
 import io.cadastre.server.namespace.operation.StoreAccess.RenameRecords;
 import io.cadastre.server.transaction.Inspection;
+import io.cadastre.server.transaction.KnownMarkers;
 import io.cadastre.server.transaction.PlanContext;
 import io.cadastre.server.transaction.StoreChange;
 import io.cadastre.ufs.spi.PermissionRules;
@@ -71,6 +74,7 @@ public final class StoreChangePlanner implements StoreAccess {
             Optional.of(target),
             mode,
             List.of(created),
+            false,
             ownersDenied,
             context)
         .orRead();
@@ -78,7 +82,7 @@ public final class StoreChangePlanner implements StoreAccess {
 
   @Override
   public boolean isObjectStore(MountResolution mount) {
-    return !mounted.of(mount.mount()).store().supportsDirectories();
+    return StoreKinds.hasOnlyPrefixes(mount.mount(), mounted.of(mount.mount()).store());
   }
 
   @Override
@@ -102,7 +106,8 @@ public final class StoreChangePlanner implements StoreAccess {
       MountResolution mount,
       Resolution file,
       List<JournalRecord> parents,
-      List<JournalRecord> lease) {
+      List<JournalRecord> lease,
+      boolean mayReplaceUnknown) {
     return new CreateChange(
             mounted,
             mount,
@@ -112,6 +117,7 @@ public final class StoreChangePlanner implements StoreAccess {
             Optional.empty(),
             RequestedMode.FILE,
             lease,
+            mayReplaceUnknown || file.exists(),
             ownersDenied,
             context)
         .orRead();
@@ -130,12 +136,64 @@ public final class StoreChangePlanner implements StoreAccess {
       List<NamespacePath> directories,
       List<JournalRecord> records,
       boolean mayReplaceUnknown) {
-    Resolution[] inNewDirectories =
-        files.stream().filter(file -> !file.parentExists()).toArray(Resolution[]::new);
-    MissingMarkers markers = MissingMarkers.of(context.view(), mount, inNewDirectories);
+    List<Resolution> inNewDirectories =
+        files.stream().filter(file -> !file.parentExists()).toList();
+    Optional<NewDirectories> implied =
+        NewDirectories.of(context.view(), mount, mounted.of(mount).store(), inNewDirectories);
+    MissingMarkers markers =
+        implied.isPresent()
+            ? MissingMarkers.NONE
+            : MissingMarkers.of(context.view(), mount, inNewDirectories.toArray(Resolution[]::new));
     UploadsChange change =
-        new UploadsChange(mounted, mount, files, directories, markers, mayReplaceUnknown, records);
-    return directories.isEmpty() ? change.asRead() : change;
+        new UploadsChange(
+            mounted, mount, files, directories, implied, markers, mayReplaceUnknown, records);
+    return directories.isEmpty() || implied.isPresent() ? change.asRead() : change;
+  }
+
+  @Override
+  public Optional<StoreChange> keepDirectory(
+      PlanContext context, MountResolution mount, Resolution directory) {
+    NamespacePath path = directory.path();
+    long id = directory.id();
+    if (mount.relativePath().isEmpty()
+        || !ImpliedDirectories.awaitsUpload(context.view(), mount.mount(), path, id)
+        || !mounted.of(mount.mount()).store().impliesDirectory(mount.relativePath())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new MarkersChange(
+            mounted,
+            mount.mount(),
+            List.of(path),
+            List.of(mount.relativePath()),
+            store -> {
+              if (!store.markers().is(id, KnownMarkers.State.WRITTEN)) {
+                store.markers().set(id, KnownMarkers.State.POSSIBLE);
+                store.keepDirectory(mount.relativePath());
+                store.markers().set(id, KnownMarkers.State.WRITTEN);
+              }
+            },
+            Done.newBuilder().setInodeId(id).build()));
+  }
+
+  @Override
+  public Optional<StoreChange> deleteMarkers(
+      MountPoint mount, List<NamespacePath> entries, List<NamespacePath> directories) {
+    List<String> paths =
+        directories.stream()
+            .map(path -> path.relativeTo(mount.path()))
+            .filter(mounted.of(mount).store()::impliesDirectory)
+            .toList();
+    return paths.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new MarkersChange(
+                mounted,
+                mount,
+                entries,
+                paths,
+                store -> store.deleteMarkers(paths),
+                Done.getDefaultInstance()));
   }
 
   @Override

@@ -18,12 +18,14 @@ import io.cadastre.ufs.spi.UfsStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Prepares a bucket for many uploads: checks that no directory has one of their names, and creates
- * their missing parents.
+ * their missing parents unless the uploads imply those.
  *
  * @param directories the missing parents; each follows its own parent
+ * @param implied present if those need no markers
  * @param mayReplaceUnknown whether an upload may replace an object that the namespace lacks
  */
 record UploadsChange(
@@ -31,6 +33,7 @@ record UploadsChange(
     MountPoint mount,
     List<Resolution> files,
     List<NamespacePath> directories,
+    Optional<NewDirectories> implied,
     MissingMarkers markers,
     boolean mayReplaceUnknown,
     List<JournalRecord> records)
@@ -78,6 +81,11 @@ record UploadsChange(
   public Conclusion execute(StoreCall call) {
     FencedStore store = new FencedStore(mounted, mount, call);
     List<Discovery> replaced = checkNothingInTheWay(store);
+    if (implied.isPresent()) {
+      return Conclusion.of(Ending.CONFIRMED)
+          .and(replaced)
+          .and(implied.get().check(store, true, records));
+    }
     if (!directories.isEmpty()) {
       markers.write(store);
       try {

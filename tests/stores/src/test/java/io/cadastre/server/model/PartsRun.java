@@ -16,7 +16,8 @@ import java.util.concurrent.CompletionException;
 /**
  * Checks the rules that no single sync or call can keep alone. Each round mounts a new prefix of a
  * bucket with the product's S3 store, and runs {@link PartialReads} or a {@link SharedDirectory} on
- * it. Some mounts expect events and get none, so that the leader's samples find the changes.
+ * it. Some mounts expect events and get none, so that the leader's samples find the changes. The
+ * last round runs {@link NewPartitions}.
  */
 final class PartsRun implements Run {
   static final String MOUNT = BucketSetup.MOUNTS.get(0);
@@ -64,6 +65,9 @@ final class PartsRun implements Run {
         round("r" + round + "/", (round % 2 == 0) == readsFirst);
         world.checkHalted();
       }
+      mount("partitions/", setup.options(MOUNT));
+      new NewPartitions(world, dice, faults, endpoint.bucket, "partitions/").run();
+      world.client.unmount(MOUNT);
       Comparison comparison = new Comparison(world);
       new AtRest(world, injected, new Reads(world, comparison), comparison).checkCluster();
       return Optional.empty();
@@ -82,17 +86,21 @@ final class PartsRun implements Run {
     if (sampled) {
       options.put("s3.events.secret", "file:" + secretFile);
     }
-    endpoint.bucket.write(prefix + "kept", new byte[0]);
-    world.client.mount(
-        MOUNT,
-        "s3://simulated/" + prefix,
-        MountOptions.DEFAULT.withWritable(true).withProperties(options));
+    mount(prefix, options);
     if (reads) {
       new PartialReads(world, dice, faults, endpoint, prefix, scale, sampled).run();
     } else {
       new SharedDirectory(world, dice, endpoint.bucket, prefix).run();
     }
     world.client.unmount(MOUNT);
+  }
+
+  private void mount(String prefix, Map<String, String> options) {
+    endpoint.bucket.write(prefix + "kept", new byte[0]);
+    world.client.mount(
+        MOUNT,
+        "s3://simulated/" + prefix,
+        MountOptions.DEFAULT.withWritable(true).withProperties(options));
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.cadastre.ufs.s3;
 
+import io.cadastre.core.bucket.ListQuery;
 import io.cadastre.ufs.objects.BatchLookup;
+import io.cadastre.ufs.objects.ListPage;
 import io.cadastre.ufs.objects.ObjectLookup;
 import io.cadastre.ufs.objects.ObjectLookup.Found;
 import io.cadastre.ufs.objects.ObjectStatus;
@@ -13,8 +15,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * The lookups that precede a change. No condition of S3 can replace them, because none refers to a
@@ -22,6 +26,14 @@ import java.util.function.Supplier;
  * UNKNOWN, because the change has not been sent. Thread-safe.
  */
 record ChangeChecks(S3Bucket bucket, ObjectLookup lookup, RequestThreads threads) {
+  /** Room in one listing for the keys of a small subdirectory, and one more. */
+  private static final int SPARE_KEYS = 16;
+
+  private static final int MAX_LISTINGS = 3;
+
+  /** Appended to a name, it gives a position after all keys below that name. */
+  private static final String AFTER_SLASH = "/\ud7ff";
+
   /** Starts a read, and returns the call that waits for its result. */
   <T> Supplier<T> start(Supplier<T> read) {
     Supplier<T> started = threads.read(read);
@@ -108,9 +120,9 @@ record ChangeChecks(S3Bucket bucket, ObjectLookup lookup, RequestThreads threads
   }
 
   /**
-   * Starts to look up the markers of the directories above these paths. The result creates the
-   * missing ones, so that each directory stays when its last entry goes. Nobody sees such a marker:
-   * if that fails, nothing has changed.
+   * Starts to look up whether the directories above these paths would vanish with them. The result
+   * creates the markers of those that would. Nobody sees such a marker: if that fails, nothing has
+   * changed.
    */
   Runnable keepParents(Collection<String> paths, StoreDeadline deadline) {
     Supplier<List<String>> missing = missingMarkers(paths, deadline);
@@ -119,12 +131,52 @@ record ChangeChecks(S3Bucket bucket, ObjectLookup lookup, RequestThreads threads
 
   /** The first half of {@link #keepParents}. */
   Supplier<List<String>> missingMarkers(Collection<String> paths, StoreDeadline deadline) {
+    Map<String, Set<String>> leaving =
+        paths.stream()
+            .collect(
+                Collectors.groupingBy(
+                    UfsPath::parent, Collectors.mapping(UfsPath::name, Collectors.toSet())));
     List<Supplier<Optional<String>>> missing =
         parents(paths).stream()
-            .map(bucket::directoryKey)
-            .map(key -> start(() -> Optional.of(key).filter(it -> isMissing(it, deadline))))
+            .map(parent -> start(() -> missingMarker(parent, leaving.get(parent), deadline)))
             .toList();
     return () -> missing.stream().flatMap(key -> key.get().stream()).toList();
+  }
+
+  private Optional<String> missingMarker(
+      String directory, Set<String> leaving, StoreDeadline deadline) {
+    String marker = bucket.directoryKey(directory);
+    boolean stays =
+        bucket.directories().isImplied(directory)
+            ? hasOtherKey(marker, leaving, deadline)
+            : lookup.object(marker, deadline).isPresent();
+    return stays ? Optional.empty() : Optional.of(marker);
+  }
+
+  /**
+   * Whether a few listings show a key that is not at or below one of these names. A miss only costs
+   * a marker, so the result does not depend on the store's order.
+   */
+  private boolean hasOtherKey(String prefix, Set<String> names, StoreDeadline deadline) {
+    int keys = Math.min(ListQuery.PAGE_KEYS, names.size() + SPARE_KEYS);
+    ListQuery query = bucket.firstKeys(prefix, keys);
+    for (int listings = 0; listings < MAX_LISTINGS; listings++) {
+      ListPage page = bucket.list(query, deadline);
+      String after = query.startAfter();
+      for (ObjectStatus object : page.objects()) {
+        int slash = object.key().indexOf('/', prefix.length());
+        String child = slash < 0 ? object.key() : object.key().substring(0, slash);
+        if (!names.contains(child.substring(prefix.length()))) {
+          return true;
+        }
+        after = slash < 0 ? child : child + AFTER_SLASH;
+      }
+      if (!page.truncated()) {
+        return false;
+      }
+      query = new ListQuery(prefix, "", after, "", query.maxKeys());
+    }
+    return false;
   }
 
   /** Sends several requests concurrently. */
@@ -140,10 +192,6 @@ record ChangeChecks(S3Bucket bucket, ObjectLookup lookup, RequestThreads threads
     } catch (UfsException e) {
       throw e.beforeChange();
     }
-  }
-
-  private boolean isMissing(String marker, StoreDeadline deadline) {
-    return lookup.object(marker, deadline).isEmpty();
   }
 
   private void createMarker(String key, StoreDeadline deadline) {

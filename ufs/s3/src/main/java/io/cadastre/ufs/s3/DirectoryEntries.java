@@ -93,6 +93,19 @@ final class DirectoryEntries {
   }
 
   /**
+   * See {@link io.cadastre.ufs.spi.UnderFileSystem#impliesDirectory}. False for Ozone's real
+   * directories, and for a name that {@link #checkName} may refuse.
+   */
+  boolean isImplied(String path) {
+    boolean mayBeRefusedByOzone =
+        bucket.product().mayBeOzone()
+            && (path.indexOf(':') >= 0 || bucket.directoryKey(path).startsWith(OZONE_SNAPSHOTS));
+    return bucket.product() != S3Product.OZONE
+        && !mayBeRefusedByOzone
+        && (path.indexOf('\\') < 0 || bucket.options().aws());
+  }
+
+  /**
    * Checks the path of a new entry. Call it after a lookup, whose response identifies the server.
    *
    * @throws UfsException REFUSED if the store cannot hold it; never UNKNOWN

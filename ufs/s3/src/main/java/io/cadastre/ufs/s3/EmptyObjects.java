@@ -20,6 +20,11 @@ record EmptyObjects(
     create(path, bucket.keyOf(path), deadline);
   }
 
+  void createMarker(String path, StoreDeadline deadline) {
+    checks.refuseRoot(path, "create");
+    create(path, bucket.directoryKey(path), deadline);
+  }
+
   /** See {@link io.cadastre.ufs.spi.UnderFileSystem#createDirectories}. */
   void createDirectories(List<String> paths, StoreDeadline deadline) {
     check(paths, deadline);

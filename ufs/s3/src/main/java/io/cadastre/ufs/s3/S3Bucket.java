@@ -70,6 +70,7 @@ public final class S3Bucket implements ObjectStore, AutoCloseable {
   private final String prefix;
   private final KeyOrder order;
   private final DirectoryEntries directories = new DirectoryEntries(this);
+  private final OwnMarkers ownMarkers = new OwnMarkers(this);
   private final GoogleWrites google = new GoogleWrites(this);
   private final AtomicBoolean warnedOfStorageClass = new AtomicBoolean();
   private volatile boolean closed;
@@ -120,6 +121,10 @@ public final class S3Bucket implements ObjectStore, AutoCloseable {
 
   DirectoryEntries directories() {
     return directories;
+  }
+
+  OwnMarkers ownMarkers() {
+    return ownMarkers;
   }
 
   public GoogleWrites google() {
@@ -362,9 +367,14 @@ public final class S3Bucket implements ObjectStore, AutoCloseable {
   /** Creates an empty object; see {@link #create(String, byte[], Map, StoreDeadline)}. */
   String create(String key, RequestStamp stamp, StoreDeadline deadline) {
     Map<String, String> headers = Map.of(RequestStamp.HEADER, stamp.value());
-    return key.endsWith("/")
-        ? directories().createMarker(key, headers, deadline)
-        : create(key, new byte[0], headers, deadline);
+    if (!key.endsWith("/")) {
+      return create(key, new byte[0], headers, deadline);
+    }
+    String etag = directories.createMarker(key, headers, deadline);
+    if (stamp.isOfCreate()) {
+      ownMarkers.written(key, etag);
+    }
+    return etag;
   }
 
   /**

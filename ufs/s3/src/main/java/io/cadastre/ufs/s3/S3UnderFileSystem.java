@@ -155,6 +155,24 @@ final class S3UnderFileSystem extends ObjectUnderFileSystem {
   }
 
   @Override
+  public boolean impliesDirectory(String path) {
+    return bucket.directories().isImplied(path);
+  }
+
+  @Override
+  public void createMarker(String path, StoreDeadline deadline) {
+    empty.createMarker(path, deadline);
+  }
+
+  @Override
+  public void deleteMarkers(List<String> paths, StoreDeadline deadline) {
+    paths.forEach(path -> checks.refuseRoot(path, "delete the marker of"));
+    List<String> keys =
+        paths.stream().filter(this::impliesDirectory).map(bucket::directoryKey).toList();
+    batches.deleteAll(bucket.ownMarkers().deletable(keys, lookups, deadline), deadline);
+  }
+
+  @Override
   public UfsStatus createFile(String path, UfsAttributes attributes, StoreDeadline deadline) {
     empty.createFile(path, deadline);
     return mover.readAfterChange(path, deadline).status().toFile(UfsPath.name(path));

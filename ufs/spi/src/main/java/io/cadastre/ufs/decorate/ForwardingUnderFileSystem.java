@@ -151,6 +151,21 @@ abstract class ForwardingUnderFileSystem implements UnderFileSystem {
   }
 
   @Override
+  public boolean impliesDirectory(String path) {
+    return store.impliesDirectory(path);
+  }
+
+  @Override
+  public void createMarker(String path, StoreDeadline deadline) {
+    mutate("create_directory", deadline, () -> store.createMarker(path, deadline));
+  }
+
+  @Override
+  public void deleteMarkers(List<String> paths, StoreDeadline deadline) {
+    mutate("delete", deadline, () -> store.deleteMarkers(paths, deadline));
+  }
+
+  @Override
   public void deleteFiles(Map<String, String> fingerprints, StoreDeadline deadline) {
     mutate("delete", deadline, () -> store.deleteFiles(fingerprints, deadline));
   }

@@ -238,6 +238,42 @@ public interface UnderFileSystem extends AutoCloseable {
   }
 
   /**
+   * Whether any key below this path creates the directory, so that only an empty directory needs a
+   * marker object. If so, a delete or rename writes a marker only for a parent in which it sees no
+   * other key. A caller that removes several entries of one directory concurrently must then keep
+   * that directory with {@link #createMarker}. No I/O.
+   */
+  default boolean impliesDirectory(String path) {
+    return false;
+  }
+
+  /**
+   * Writes the marker of a directory, without a lookup of that path or its parent.
+   *
+   * @throws UfsException EXISTS if it has a marker; DENIED, REFUSED, UNKNOWN; UNSUPPORTED unless
+   *     {@link #impliesDirectory}
+   */
+  default void createMarker(String path, StoreDeadline deadline) {
+    throw noMarkers();
+  }
+
+  /**
+   * Deletes the markers that Cadastre has written for these directories, each of which has another
+   * key. Markers of other programs stay, and so does any marker in doubt.
+   *
+   * @throws UfsException DENIED, REFUSED, UNKNOWN; UNSUPPORTED unless {@link #impliesDirectory}
+   */
+  default void deleteMarkers(List<String> paths, StoreDeadline deadline) {
+    throw noMarkers();
+  }
+
+  private UfsException noMarkers() {
+    return new UfsException(
+        UfsException.Kind.UNSUPPORTED,
+        "A store of type '" + type() + "' has no directory markers: " + uriOf(""));
+  }
+
+  /**
    * Deletes files, and ignores those that are absent. If one has another fingerprint, none is
    * deleted. The call is not atomic: any failure after the first deletion is UNKNOWN.
    *

@@ -1,7 +1,7 @@
 """Times whole jobs on the bare bucket and through Cadastre in turns, and counts their requests, calls and balance.
 
 A worker is a process that reads lines of `JOB WAY`, runs each, and prints its result. The ways are `bare`, `magic` (bare, with
-s3a's magic committer), `cadastre`, `cached` (with fsspec's listings cache) and `gateway`.
+s3a's magic committer), `cadastre`, `committer` (with Cadastre's), `cached` (with fsspec's listings cache) and `gateway`.
 Fails if results differ, or if a count exceeds its limit.
 """
 import argparse
@@ -19,8 +19,8 @@ from urllib.request import ProxyHandler, build_opener
 
 LATENCY_MILLIS = 20
 CONSTANT = 5  # The requests that any job may add.
-TIME_TARGETS = {"cadastre": 1.1, "cached": 1.1, "gateway": 1.2}
-WIDE_SPEEDUP, MAGIC_TARGET = 3, 1.25
+TIME_TARGETS = {"cadastre": 1.1, "committer": 1.1, "cached": 1.1, "gateway": 1.2}
+WIDE_SPEEDUP, MAGIC_TARGET = 3, 0.5
 BACKGROUND_SYNC_SECONDS = 2.5  # The leader has begun to sync an invalidated directory by then.
 CALLS = re.compile(r'^cadastre_(?:calls_micros_count\{op="(?!list"|list_keys)|mount_reads_total.*listing).* (\d+)$', re.MULTILINE)
 ROOT_CHECK = re.compile(r"(?!.*prefix=lake%2F\w).*max-keys=1\b")
@@ -50,8 +50,9 @@ JOBS = [
     Job("pyarrow_wide", "PyArrow queries the wide table", "python", "wide"),
     Job("spark_scan", "Spark reads 400 files", "java", "read"),
     Job("spark_wide", "Spark queries the wide table", "java", "wide"),
-    Job("spark_write", "Spark writes 20 partitions", "java", "write", ("bare", "magic", "cadastre")),
-    Job("spark_overwrite", "Spark overwrites 20 partitions", "java", "write"),
+    Job("spark_write", "Spark writes 20 partitions", "java", "write", ("bare", "magic", "cadastre", "committer")),
+    Job("spark_overwrite", "Spark overwrites 20 partitions", "java", "write", ("bare", "cadastre", "committer")),
+    Job("spark_tasks_write", "16 Spark tasks write 32 partitions", "java", "write", ("bare", "magic", "committer")),
     Job("delta_write", "Delta writes 20 partitions", "java", "table"),
     Job("delta_scan", "Delta reads 20 partitions", "java", "table"),
     Job("iceberg_write", "Iceberg writes 20 partitions", "java", "table"),
@@ -114,7 +115,7 @@ class Benchmark:
         balance, calls, start = self.balance(), self.calls(), time.monotonic()
         results.add(self.ask(job, way))
         seconds, calls = time.monotonic() - start, self.calls() - calls
-        if way == "cadastre" and job.name.endswith(("write", "pipe")):
+        if way in ("cadastre", "committer") and job.name.endswith(("write", "pipe")):
             time.sleep(BACKGROUND_SYNC_SECONDS)
         return Run(seconds, self.take_requests(), calls, self.balance() - balance)
 
@@ -152,7 +153,8 @@ class Benchmark:
         balance = median(run.balance for run in self.runs[job, way])
         if abs(balance - (bare - sent)) > max(CONSTANT, abs(bare - sent) / 10):
             print(f"  missed {job.title}, {way}: a balance of {balance:.0f} for {bare - sent} saved requests", flush=True)
-        targets = {"bare": 1 / WIDE_SPEEDUP if job.kind == "wide" else TIME_TARGETS[way], "magic": MAGIC_TARGET}
+        targets = {"bare": 1 / WIDE_SPEEDUP if job.kind == "wide" else TIME_TARGETS[way]}
+        targets |= {"magic": MAGIC_TARGET} if way == "committer" else {}
         for other in set(targets).intersection(job.ways):
             if (ratio := self.seconds(job, way) / self.seconds(job, other)) > targets[other]:
                 print(f"  missed {job.title}, {way}: {ratio:.2f} times the time of '{other}', at most {targets[other]:.2f}",

@@ -1,5 +1,6 @@
 package io.cadastre.hadoop;
 
+import io.cadastre.hadoop.commit.Job;
 import io.cadastre.hadoop.config.NamedClusters;
 import io.cadastre.hadoop.config.Settings;
 import io.cadastre.hadoop.http.Refusal;
@@ -258,6 +259,15 @@ public final class CadastreFileSystem extends FileSystem {
   @Override
   public long getDefaultBlockSize() {
     return Entry.BLOCK_SIZE;
+  }
+
+  /** See {@link Job#of}. */
+  Optional<Job> job(Configuration configuration, String id, Path output) throws IOException {
+    return call(output, name -> Job.of(cluster, stores, configuration, id, qualified(output)));
+  }
+
+  List<Job> unfinishedJobs(Configuration configuration) throws IOException {
+    return Job.unfinished(cluster, stores, configuration);
   }
 
   private String name(Path path) throws IOException {

@@ -5,8 +5,8 @@
  * HTTP, and file contents from the store's own file system.
  *
  * <p>Only this package is API. Its subpackages are the implementation, and can change in any
- * release. From the top layer down, they are {@code write}, {@code read}, {@code stack}, {@code
- * namespace}, {@code store}, {@code http} and {@code config}.
+ * release. From the top layer down, they are {@code commit}, {@code write}, {@code read}, {@code
+ * stack}, {@code namespace}, {@code store}, {@code http} and {@code config}.
  *
  * <p>The client needs only Java 8 and Hadoop. It imports no other Cadastre module and bundles no
  * library, because an engine brings its own. Invariant: a truncated response is never presented as

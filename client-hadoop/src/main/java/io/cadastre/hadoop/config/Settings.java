@@ -17,6 +17,7 @@ import java.util.logging.Logger;
 import java.util.regex.Pattern;
 import javax.net.ssl.HttpsURLConnection;
 import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.util.StringUtils.TraditionalBinaryPrefix;
 
 /** Reads the cluster's settings from an engine's Hadoop configuration. */
 public final class Settings {
@@ -35,6 +36,8 @@ public final class Settings {
   static final String ABSENCE_CHECK = "fs.cadastre.absence.check";
   static final String LAZY_OPEN = "fs.cadastre.open.lazy";
   public static final String S3_FROM_MOUNT = "fs.cadastre.s3.from.mount";
+  public static final String COMMITTER_DIRECTORY = "fs.cadastre.committer.directory";
+  public static final String COMMITTER_PART_SIZE = "fs.cadastre.committer.part.size";
 
   public static final String SYNC_TABLES_HEADER = "Cadastre-Sync-Tables";
 
@@ -42,6 +45,9 @@ public final class Settings {
   // After a failover, an interrupted change can lock its path for over 30 s.
   private static final long TIMEOUT_MILLIS = 60_000;
   private static final long LONGEST_MILLIS = 86_400_000;
+  private static final long PART_BYTES = 16L << 20;
+  private static final long MIN_PART_BYTES = 5L << 20;
+  private static final long MAX_PART_BYTES = 1L << 30;
   private static final String FILE = "file:";
   private static final String ENVIRONMENT = "env:";
   private static final Pattern ENCODING_BYTES = Pattern.compile("^[\\x80-\\xff]+|\\x00");
@@ -84,6 +90,32 @@ public final class Settings {
   /** Whether the user has agreed that {@link BucketSettings} takes endpoints from the cluster. */
   public static boolean takesS3FromMount(Configuration configuration) throws IOException {
     return Boolean.parseBoolean(flag(configuration, S3_FROM_MOUNT, "false"));
+  }
+
+  /** The directory of the namespace in which the committer keeps the state of its jobs. */
+  public static String committerDirectory(Configuration configuration) throws IOException {
+    String value = configuration.getTrimmed(COMMITTER_DIRECTORY, "/.commits");
+    String path = value.replaceFirst("^cadastre:(//[^/]*)?", "").replaceAll("/+$", "");
+    if (!path.startsWith("/")) {
+      throw new IOException(
+          COMMITTER_DIRECTORY + ": expected a directory such as /.commits, got '" + value + "'");
+    }
+    return path;
+  }
+
+  /** The size of the parts in which the committer uploads a file. S3 needs at least 5 MiB. */
+  public static int committerPartBytes(Configuration configuration) throws IOException {
+    String value = configuration.getTrimmed(COMMITTER_PART_SIZE, String.valueOf(PART_BYTES));
+    String plain = value.replaceFirst("(?i)^([0-9]+) *([kmg]?)(i?b)?$", "$1$2");
+    long bytes =
+        plain.matches("(?i)[0-9]{1,10}|[0-9]{1,7}[kmg]")
+            ? TraditionalBinaryPrefix.string2long(plain)
+            : 0;
+    if (bytes < MIN_PART_BYTES || bytes > MAX_PART_BYTES) {
+      throw new IOException(
+          COMMITTER_PART_SIZE + ": expected a size from 5M to 1G, got '" + value + "'");
+    }
+    return (int) bytes;
   }
 
   /** Hadoop's own parser takes a mistyped value for the default. */

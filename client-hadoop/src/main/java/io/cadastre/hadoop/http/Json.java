@@ -157,12 +157,22 @@ public final class Json {
           quote(json, (String) member.getValue());
         } else if (member.getValue() instanceof Map) {
           json.append(write((Map<?, ?>) member.getValue()));
+        } else if (member.getValue() instanceof List) {
+          writeTexts(json, (List<?>) member.getValue());
         } else {
           json.append(member.getValue());
         }
       }
     }
     return json.append('}').toString();
+  }
+
+  private static void writeTexts(StringBuilder json, List<?> texts) {
+    json.append('[');
+    for (int i = 0; i < texts.size(); i++) {
+      quote(json.append(i == 0 ? "" : ","), (String) texts.get(i));
+    }
+    json.append(']');
   }
 
   private static void quote(StringBuilder json, String text) {

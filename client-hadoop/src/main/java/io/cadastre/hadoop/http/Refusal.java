@@ -158,7 +158,7 @@ public final class Refusal extends IOException {
   }
 
   /** Whether no attempt of the change took effect, and none will. */
-  boolean isFinal() {
+  public boolean isFinal() {
     return isFinal;
   }
 

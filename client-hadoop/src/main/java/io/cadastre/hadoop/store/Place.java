@@ -20,6 +20,11 @@ public final class Place {
     this.identity = identity;
   }
 
+  /** In the store's own file system. */
+  public Path url() {
+    return url;
+  }
+
   public Optional<java.nio.file.Path> onDisk() {
     return Stores.onDisk(url);
   }

@@ -43,7 +43,7 @@ public final class Stores implements Closeable {
   }
 
   /** Whether the store speaks the S3 protocol, so that s3a opens it. */
-  static boolean isS3(String storeUri) {
+  public static boolean isS3(String storeUri) {
     return storeUri.startsWith("s3://") || storeUri.startsWith("s3a://");
   }
 

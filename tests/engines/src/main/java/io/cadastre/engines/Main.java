@@ -47,7 +47,8 @@ public final class Main {
   private static Engine start(String name, Manual manual, Cluster cluster, PrintStream results)
       throws IOException {
     return switch (name) {
-      case "parquet" -> new ParquetEngine(manual);
+      case "parquet" -> new ParquetEngine(manual, "Spark");
+      case "committer" -> new ParquetEngine(manual, "Committer");
       case "delta" -> new DeltaEngine(manual);
       case "iceberg" -> new IcebergEngine(manual);
       case "shell" -> new ShellEngine(manual);

@@ -9,10 +9,10 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 
-/** Spark on directories of Parquet files, with its default committer. */
+/** Spark on directories of Parquet files, with the committer of a section of the manual. */
 final class ParquetEngine extends SparkEngine {
-  ParquetEngine(Manual manual) {
-    super(manual, "Spark");
+  ParquetEngine(Manual manual, String heading) {
+    super(manual, heading);
   }
 
   @Override

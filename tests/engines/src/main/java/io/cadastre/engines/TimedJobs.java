@@ -67,12 +67,13 @@ public final class TimedJobs {
     if (job.equals("trino_scan")) {
       return trinoSession(way).execute(SUM + "trips_" + way);
     }
-    String lake = way.equals("cadastre") ? Manual.EXAMPLE_MOUNT : BUCKET;
+    String lake = way.equals("cadastre") || way.equals("committer") ? Manual.EXAMPLE_MOUNT : BUCKET;
     SparkSession spark = sparkSession(way, lake);
     return switch (job) {
       case "spark_scan" -> sum(spark.read().parquet(lake + "/trips"));
       case "spark_wide" -> sum(spark.read().parquet(lake + "/wide").where("day < 2"));
       case "spark_write" -> save(rows(spark), newTable("parquet", way, lake));
+      case "spark_tasks_write" -> save(rowsOfManyTasks(spark), newTable("tasks", way, lake));
       case "spark_overwrite" ->
           save(
               rows(spark).mode("overwrite").option("partitionOverwriteMode", "dynamic"),
@@ -93,6 +94,15 @@ public final class TimedJobs {
     return spark
         .range(0, 2_000, 1, 1)
         .selectExpr("id AS km", "id % 20 AS day")
+        .write()
+        .partitionBy("day");
+  }
+
+  /** Each of 16 tasks writes one file to each of two partitions. */
+  private static DataFrameWriter<Row> rowsOfManyTasks(SparkSession spark) {
+    return spark
+        .range(0, 3_200, 1, 16)
+        .selectExpr("id AS km", "id DIV 100 AS day")
         .write()
         .partitionBy("day");
   }
@@ -131,12 +141,22 @@ public final class TimedJobs {
               "spark.sql.parquet.output.committer.class",
               COMMITTERS + "BindingParquetOutputCommitter");
     }
+    if (way.equals("committer")) {
+      manual()
+          .sparkSettings("Committer")
+          .forEach(
+              (key, value) -> spark.conf().set(key.replaceFirst("^spark[.]hadoop[.]", ""), value));
+    }
     SparkSession.setActiveSession(spark);
     return spark;
   }
 
+  private Manual manual() throws IOException {
+    return new Manual(checkout.resolve("docs/clients/hadoop-spark.md"), masters);
+  }
+
   private SparkSession startSpark() throws IOException {
-    Manual manual = new Manual(checkout.resolve("docs/clients/hadoop-spark.md"), masters);
+    Manual manual = manual();
     Map<String, String> settings = new HashMap<>();
     for (String heading : List.of("Spark", "Delta Lake", "Iceberg")) {
       manual

@@ -14,6 +14,7 @@
  * <ul>
  *   <li>parquet: dynamic partition overwrite; overwrite after another writer appended; overwrite
  *       with a multipart file, whose KMS key must survive.
+ *   <li>committer: the same jobs, with Cadastre's committer.
  *   <li>delta: checkpoints; VACUUM after another writer committed.
  *   <li>iceberg: compaction and snapshot expiry; orphan removal with one URL and with two. A dry
  *       run with two different paths confirms the case that no client can prevent.

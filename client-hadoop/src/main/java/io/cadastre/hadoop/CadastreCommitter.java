@@ -1,0 +1,156 @@
+package io.cadastre.hadoop;
+
+import io.cadastre.hadoop.commit.Job;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Optional;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.mapreduce.JobContext;
+import org.apache.hadoop.mapreduce.JobStatus;
+import org.apache.hadoop.mapreduce.TaskAttemptContext;
+import org.apache.hadoop.mapreduce.TaskAttemptID;
+import org.apache.hadoop.mapreduce.lib.output.FileOutputCommitter;
+
+/**
+ * Commits the output of a Spark or MapReduce job to a mounted S3 bucket without a rename. Tasks
+ * upload to the final keys, and the job's commit completes those uploads. For any other output, it
+ * is Hadoop's default committer.
+ *
+ * <p>It extends that committer because Spark allows dynamic partition overwrite, and passes a work
+ * directory to its tasks, only for a {@link FileOutputCommitter}.
+ */
+public final class CadastreCommitter extends FileOutputCommitter {
+  /** Spark's own job ids are not unique. */
+  private static final String SPARK_JOB = "spark.sql.sources.writeJobUUID";
+
+  private static final String APPLICATION_ATTEMPT = "mapreduce.job.application.attempt.id";
+
+  private final TaskAttemptID attempt;
+
+  /** Null if the default committer does the work. */
+  private final Job job;
+
+  /**
+   * @param output null for a job without one
+   */
+  public CadastreCommitter(Path output, TaskAttemptContext context) throws IOException {
+    super(output, context);
+    attempt = context.getTaskAttemptID();
+    job = jobOf(context, context.getConfiguration().getInt(APPLICATION_ATTEMPT, 0)).orElse(null);
+  }
+
+  private Optional<Job> jobOf(JobContext context, int applicationAttempt) throws IOException {
+    Configuration configuration = context.getConfiguration();
+    FileSystem files =
+        getOutputPath() == null ? null : getOutputPath().getFileSystem(configuration);
+    String id = configuration.getTrimmed(SPARK_JOB, context.getJobID() + "_" + applicationAttempt);
+    return files instanceof CadastreFileSystem
+        ? ((CadastreFileSystem) files).job(configuration, id, getOutputPath())
+        : Optional.empty();
+  }
+
+  @Override
+  public void setupJob(JobContext context) throws IOException {
+    if (job == null) {
+      super.setupJob(context);
+      return;
+    }
+    Configuration configuration = context.getConfiguration();
+    // A restarted MapReduce application runs all tasks again.
+    for (int earlier = 1; earlier < configuration.getInt(APPLICATION_ATTEMPT, 0); earlier++) {
+      Optional<Job> dead = jobOf(context, earlier);
+      if (dead.isPresent()) {
+        dead.get().abort();
+      }
+    }
+    getOutputPath().getFileSystem(configuration).mkdirs(getOutputPath());
+    job.begin();
+  }
+
+  @Override
+  public Path getWorkPath() throws IOException {
+    return job == null ? super.getWorkPath() : job.workPath(attempt);
+  }
+
+  @Override
+  public Path getTaskAttemptPath(TaskAttemptContext context) {
+    try {
+      return job == null
+          ? super.getTaskAttemptPath(context)
+          : job.workPath(context.getTaskAttemptID());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public boolean needsTaskCommit(TaskAttemptContext context, Path attemptPath) throws IOException {
+    return job != null || super.needsTaskCommit(context, attemptPath);
+  }
+
+  @Override
+  public void commitTask(TaskAttemptContext context, Path attemptPath) throws IOException {
+    if (job == null) {
+      super.commitTask(context, attemptPath);
+    } else {
+      job.commitTask(context.getTaskAttemptID());
+    }
+  }
+
+  @Override
+  public void abortTask(TaskAttemptContext context, Path attemptPath) throws IOException {
+    if (job == null) {
+      super.abortTask(context, attemptPath);
+    } else {
+      job.abortTask(context.getTaskAttemptID());
+    }
+  }
+
+  @Override
+  public void commitJob(JobContext context) throws IOException {
+    if (job == null) {
+      super.commitJob(context);
+    } else {
+      job.commit(() -> markSuccess(context.getConfiguration()));
+    }
+  }
+
+  private Void markSuccess(Configuration configuration) throws IOException {
+    if (configuration.getBoolean(SUCCESSFUL_JOB_OUTPUT_DIR_MARKER, true)) {
+      Path marker = new Path(getOutputPath(), SUCCEEDED_FILE_NAME);
+      marker.getFileSystem(configuration).create(marker, true).close();
+    }
+    return null;
+  }
+
+  @Override
+  public void abortJob(JobContext context, JobStatus.State state) throws IOException {
+    if (job == null) {
+      super.abortJob(context, state);
+    } else {
+      job.abort();
+    }
+  }
+
+  /** Another job may be using {@code _temporary}, which the default committer would delete. */
+  @Override
+  @Deprecated
+  public void cleanupJob(JobContext context) throws IOException {
+    if (job == null) {
+      super.cleanupJob(context);
+    }
+  }
+
+  @Override
+  @Deprecated
+  public boolean isRecoverySupported() {
+    return job == null && super.isRecoverySupported();
+  }
+
+  @Override
+  public boolean isCommitJobRepeatable(JobContext context) throws IOException {
+    return job == null && super.isCommitJobRepeatable(context);
+  }
+}

@@ -1,0 +1,263 @@
+package io.cadastre.hadoop.commit;
+
+import io.cadastre.hadoop.commit.JobDirectory.State;
+import io.cadastre.hadoop.config.Settings;
+import io.cadastre.hadoop.namespace.Cluster;
+import io.cadastre.hadoop.namespace.Entry;
+import io.cadastre.hadoop.store.Mounts;
+import io.cadastre.hadoop.store.Stores;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import java.util.stream.Collectors;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.permission.FsAction;
+import org.apache.hadoop.fs.permission.FsPermission;
+import org.apache.hadoop.io.MD5Hash;
+import org.apache.hadoop.mapreduce.TaskAttemptID;
+import org.apache.hadoop.util.functional.CallableRaisingIOE;
+
+/** One job's output to a directory of a bucket, for its driver or for a task. Thread-safe. */
+public final class Job {
+  private static final Logger LOG = Logger.getLogger(Job.class.getName());
+
+  /** The characters of the output's hash in a job's name. One job can have several outputs. */
+  private static final int HASH_CHARS = 8;
+
+  private final Cluster cluster;
+  private final Configuration configuration;
+  private final JobDirectory directory;
+  private final String output;
+  private final Path place;
+  private final Stores stores;
+
+  private Job(
+      Cluster cluster,
+      Stores stores,
+      Configuration configuration,
+      JobDirectory directory,
+      String output,
+      Path place) {
+    this.cluster = cluster;
+    this.stores = stores;
+    this.configuration = configuration;
+    this.directory = directory;
+    this.output = output;
+    this.place = place;
+  }
+
+  /**
+   * Returns empty if the output needs the default committer, because its store has no multipart
+   * uploads. A job that has begun with this committer keeps it, and keeps its store.
+   *
+   * @param id the same for the driver and all tasks
+   * @param output a qualified path
+   */
+  public static Optional<Job> of(
+      Cluster cluster, Stores stores, Configuration configuration, String id, Path output)
+      throws IOException {
+    String path = output.toUri().getPath();
+    String name =
+        id.replaceAll("[^A-Za-z0-9_-]", "_")
+            + "-"
+            + MD5Hash.digest(path).toString().substring(0, HASH_CHARS);
+    JobDirectory directory =
+        new JobDirectory(cluster, Settings.committerDirectory(configuration), name, State.RUNNING);
+    Optional<Entry> begun = directory.status();
+    if (begun.isPresent()) {
+      return Optional.of(begun(cluster, stores, configuration, directory, begun.get()));
+    }
+    Mounts mounts = cluster.mounts();
+    Path place = mounts.placeOf(output).url();
+    return mounts.containing(output).isPresent()
+            && Stores.isS3(place.toString())
+            && Uploader.isSupported(stores.of(place), place)
+        ? Optional.of(new Job(cluster, stores, configuration, directory, path, place))
+        : Optional.empty();
+  }
+
+  private static Job begun(
+      Cluster cluster,
+      Stores stores,
+      Configuration configuration,
+      JobDirectory directory,
+      Entry status)
+      throws IOException {
+    String store = JobDirectory.storeOf(status);
+    if (!Stores.isS3(store)) {
+      throw new IOException(status.path() + " was not written by the committer: it names " + store);
+    }
+    return new Job(
+        cluster,
+        stores,
+        configuration,
+        directory,
+        JobDirectory.outputOf(status),
+        Stores.path(store));
+  }
+
+  /** The jobs that are running, or that have died without an abort. */
+  public static List<Job> unfinished(Cluster cluster, Stores stores, Configuration configuration)
+      throws IOException {
+    List<Job> jobs = new ArrayList<>();
+    for (JobDirectory directory :
+        JobDirectory.all(cluster, Settings.committerDirectory(configuration))) {
+      Optional<Entry> status = directory.status().filter(entry -> !entry.xattrs().isEmpty());
+      if (status.isPresent()) {
+        jobs.add(begun(cluster, stores, configuration, directory, status.get()));
+      }
+    }
+    return jobs;
+  }
+
+  public JobDirectory directory() {
+    return directory;
+  }
+
+  /** The path of the output in the namespace. */
+  public String output() {
+    return output;
+  }
+
+  /** The status of the job's directory; empty if the job has left its state. */
+  public Optional<Entry> status() throws IOException {
+    return directory.status();
+  }
+
+  private Uploader uploader() throws IOException {
+    return new Uploader(stores.of(place), place);
+  }
+
+  private Publication publication(Uploader uploader) {
+    return new Publication(cluster, uploader, output, FsPermission.getUMask(configuration));
+  }
+
+  /** Begins the job. Its output directory must exist. */
+  public void begin() throws IOException {
+    // A wrong setting or a missing right must not fail the job only after its work.
+    Settings.committerPartBytes(configuration);
+    cluster.access(output, FsAction.WRITE_EXECUTE);
+    String root = Settings.committerDirectory(configuration);
+    if (cluster.mounts().containing(new Path(null, null, root)).isPresent()) {
+      throw new IOException(
+          Settings.COMMITTER_DIRECTORY
+              + ": "
+              + root
+              + " is in a mount; choose a path outside all mounts");
+    }
+    directory.create(output, place.toString());
+  }
+
+  /** Spark gives the attempts of one task different job ids, so a name leaves that part out. */
+  private static String taskOf(TaskAttemptID attempt) {
+    return attempt.getTaskType() + "-" + attempt.getTaskID().getId();
+  }
+
+  private static String idOf(TaskAttemptID attempt) {
+    return taskOf(attempt) + "-" + attempt.getId();
+  }
+
+  private Optional<Attempt> running(TaskAttemptID attempt) {
+    return Attempt.running(Attempt.key(directory, idOf(attempt)));
+  }
+
+  /** The directory to which an attempt writes. It exists only in this JVM. */
+  public Path workPath(TaskAttemptID attempt) throws IOException {
+    configuration.setClass(
+        "fs." + AttemptFileSystem.SCHEME + ".impl", AttemptFileSystem.class, FileSystem.class);
+    Optional<Attempt> running = running(attempt);
+    Path work =
+        running.isPresent()
+            ? running.get().workPath()
+            : new Attempt(
+                    idOf(attempt),
+                    directory,
+                    uploader(),
+                    Settings.committerPartBytes(configuration))
+                .register()
+                .workPath();
+    // Fills Hadoop's cache, in which a writer with another configuration finds the file system.
+    return work.getFileSystem(configuration).makeQualified(work);
+  }
+
+  public void commitTask(TaskAttemptID attempt) throws IOException {
+    Optional<Attempt> running = running(attempt);
+    if (running.isPresent()) {
+      running.get().commit(taskOf(attempt));
+    } else if (directory.hasUnclaimedUpload(taskOf(attempt), idOf(attempt))) {
+      throw new IOException(attempt + " was aborted, or has written its files in another process");
+    }
+  }
+
+  public void abortTask(TaskAttemptID attempt) {
+    running(attempt).ifPresent(Attempt::abandon);
+  }
+
+  /**
+   * Publishes the output of the committed tasks, and aborts all other uploads.
+   *
+   * @param last runs when all files are visible
+   */
+  public void commit(CallableRaisingIOE<?> last) throws IOException {
+    JobDirectory committing =
+        directory.moveTo(State.COMMITTING).orElseThrow(() -> directory.hasEnded(null));
+    Manifest committed = committing.committed();
+    Uploader uploader = uploader();
+    publication(uploader).publish(committed);
+    last.apply();
+    try {
+      end(
+          committing,
+          uploader,
+          committed.uploads.stream().map(upload -> upload.id).collect(Collectors.toSet()));
+    } catch (IOException e) {
+      LOG.log(
+          Level.WARNING,
+          "The output is complete, but uploads of failed tasks may remain. Run PendingJobs abort "
+              + directory.name(),
+          e);
+    }
+  }
+
+  /** Aborts the open uploads, and returns their number. Files that a commit has published stay. */
+  public int abort() throws IOException {
+    JobDirectory running = directory.in(State.RUNNING);
+    Optional<JobDirectory> stopped = running.moveTo(State.ABORTING);
+    if (stopped.isPresent() || running.in(State.ABORTING).status().isPresent()) {
+      return end(running.in(State.ABORTING), uploader(), Collections.emptySet());
+    }
+    JobDirectory committing = running.in(State.COMMITTING);
+    if (!committing.status().isPresent()) {
+      return 0;
+    }
+    // No object can appear after the end of its lease, so the uploads go first.
+    Uploader uploader = uploader();
+    int aborted = abortUploads(committing, uploader, Collections.emptySet());
+    publication(uploader).endLeases(committing.committed().uploads);
+    committing.delete();
+    return aborted;
+  }
+
+  private static int end(JobDirectory job, Uploader uploader, Set<String> published)
+      throws IOException {
+    int aborted = abortUploads(job, uploader, published);
+    job.delete();
+    return aborted;
+  }
+
+  private static int abortUploads(JobDirectory job, Uploader uploader, Set<String> published)
+      throws IOException {
+    AtomicInteger aborted = new AtomicInteger();
+    Parallel.each(
+        job.uploadsExcept(published), upload -> aborted.addAndGet(uploader.abort(upload) ? 1 : 0));
+    return aborted.get();
+  }
+}

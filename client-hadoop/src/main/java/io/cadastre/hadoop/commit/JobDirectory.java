@@ -1,0 +1,293 @@
+package io.cadastre.hadoop.commit;
+
+import io.cadastre.hadoop.config.Settings;
+import io.cadastre.hadoop.http.Refusal;
+import io.cadastre.hadoop.namespace.Cluster;
+import io.cadastre.hadoop.namespace.Entry;
+import io.cadastre.hadoop.namespace.ListedEntry;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.hadoop.fs.Path;
+
+/**
+ * The state of one job, as a directory outside all mounts. Its files are empty, and have their data
+ * in extended attributes:
+ *
+ * <ul>
+ *   <li>{@code upload.ATTEMPT.N}: an upload that has started
+ *   <li>{@code task.TASK}: the manifest of the first attempt that has committed
+ *   <li>{@code more.ATTEMPT.N}: the rest of a long manifest
+ * </ul>
+ *
+ * <p>The end of the job first renames the directory. So it is either committed or aborted, and a
+ * late attempt can add nothing. Thread-safe.
+ */
+public final class JobDirectory {
+  private static final String UPLOAD = "upload.";
+  private static final String TASK = "task.";
+  private static final String MORE = "more.";
+
+  private static final String OUTPUT = "user.output";
+  private static final String STORE = "user.store";
+  private static final String DATA = "user.data";
+  private static final String ATTEMPT = "user.attempt";
+  private static final String CHUNKS = "user.chunks";
+
+  /** The extended attributes of an entry can have 64 KiB. */
+  private static final int CHUNK_CHARS = 60_000;
+
+  /** How far a job has come. It is the suffix of the directory's name. */
+  public enum State {
+    RUNNING(""),
+    COMMITTING(".commit"),
+    ABORTING(".abort");
+
+    private final String suffix;
+
+    State(String suffix) {
+      this.suffix = suffix;
+    }
+  }
+
+  private final Cluster cluster;
+  private final String root;
+  private final String name;
+  private final State state;
+
+  /**
+   * @param name without a dot
+   */
+  JobDirectory(Cluster cluster, String root, String name, State state) {
+    this.cluster = cluster;
+    this.root = root;
+    this.name = name;
+    this.state = state;
+  }
+
+  /** The jobs that have not ended, of all users. */
+  static List<JobDirectory> all(Cluster cluster, String root) throws IOException {
+    List<JobDirectory> jobs = new ArrayList<>();
+    for (String entry :
+        find(cluster, root).isPresent() ? names(cluster, root) : Collections.<String>emptyList()) {
+      String name = entry.split("[.]", -1)[0];
+      for (State state : State.values()) {
+        if (entry.equals(name + state.suffix)) {
+          jobs.add(new JobDirectory(cluster, root, name, state));
+        }
+      }
+    }
+    return jobs;
+  }
+
+  private static List<String> names(Cluster cluster, String directory) throws IOException {
+    List<String> names = new ArrayList<>();
+    for (ListedEntry entry : cluster.listAll(directory)) {
+      names.add(entry.status(new Path("/")).getPath().getName());
+    }
+    return names;
+  }
+
+  private static Optional<Entry> find(Cluster cluster, String path) throws IOException {
+    try {
+      return Optional.of(cluster.status(path));
+    } catch (Refusal e) {
+      if (e.is("NOT_FOUND")) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  static String uploadId(String attempt, int number) {
+    return attempt + "." + number;
+  }
+
+  public String name() {
+    return name;
+  }
+
+  public State state() {
+    return state;
+  }
+
+  JobDirectory in(State other) {
+    return new JobDirectory(cluster, root, name, other);
+  }
+
+  private String path() {
+    return root + "/" + name + state.suffix;
+  }
+
+  /** Empty unless the job is in this state. */
+  Optional<Entry> status() throws IOException {
+    return find(cluster, path());
+  }
+
+  /** The output's path in the namespace, from the {@link #status}. */
+  static String outputOf(Entry job) throws IOException {
+    return text(job, OUTPUT);
+  }
+
+  /** The output's URI in its store when the job began. */
+  static String storeOf(Entry job) throws IOException {
+    return text(job, STORE);
+  }
+
+  private static String text(Entry entry, String xattr) throws IOException {
+    String value = entry.xattrs().get(xattr);
+    if (value == null) {
+      throw new IOException(entry.path() + " was not written by the committer: it lacks " + xattr);
+    }
+    return new String(Base64.getDecoder().decode(value), StandardCharsets.UTF_8);
+  }
+
+  void create(String output, String storeUri) throws IOException {
+    Map<String, String> xattrs = new HashMap<>();
+    xattrs.put(OUTPUT, output);
+    xattrs.put(STORE, storeUri);
+    try {
+      if (!find(cluster, root).isPresent()) {
+        cluster.change("mkdir", "path", root, "parents", true, "mode", "1777");
+      }
+      cluster.change("mkdir", "path", path(), "mode", "0700", "xattrs", xattrs);
+    } catch (Refusal e) {
+      if (e.is("PERMISSION_DENIED")) {
+        throw new IOException(
+            "The committer cannot keep its state in "
+                + root
+                + ". Let a superuser run `cadastre fs mkdir -p -m 1777 "
+                + root
+                + "`, or set "
+                + Settings.COMMITTER_DIRECTORY
+                + ": "
+                + e.getMessage(),
+            e);
+      }
+      throw e;
+    }
+  }
+
+  IOException hasEnded(Exception cause) {
+    return new IOException(
+        "The job "
+            + name
+            + " has ended or was aborted, or its driver does not use Cadastre's committer",
+        cause);
+  }
+
+  /** Returns false if the entry exists. */
+  private boolean add(String entry, Map<String, String> xattrs) throws IOException {
+    try {
+      cluster.change("create", "path", path() + "/" + entry, "complete", true, "xattrs", xattrs);
+      return true;
+    } catch (Refusal e) {
+      if (e.is("ALREADY_EXISTS")) {
+        return false;
+      }
+      throw e.is("NOT_FOUND") ? hasEnded(e) : e;
+    }
+  }
+
+  private void addNew(String entry, String data) throws IOException {
+    if (!add(entry, Collections.singletonMap(DATA, data))) {
+      throw new IOException("Two task attempts have the same id, and both have written " + entry);
+    }
+  }
+
+  void add(Upload upload) throws IOException {
+    addNew(
+        UPLOAD + upload.id,
+        new Manifest(Collections.singletonList(upload), Collections.emptyList()).encode());
+  }
+
+  /** Makes this the output of a task, unless another attempt has committed first. */
+  void claim(String task, String attempt, Manifest manifest) throws IOException {
+    String text = manifest.encode();
+    List<String> chunks = new ArrayList<>();
+    for (int start = 0; start < text.length(); start += CHUNK_CHARS) {
+      chunks.add(text.substring(start, Math.min(text.length(), start + CHUNK_CHARS)));
+    }
+    for (int i = 1; i < chunks.size(); i++) {
+      add(MORE + attempt + "." + i, Collections.singletonMap(DATA, chunks.get(i)));
+    }
+    Map<String, String> xattrs = new HashMap<>();
+    xattrs.put(ATTEMPT, attempt);
+    xattrs.put(CHUNKS, String.valueOf(chunks.size()));
+    xattrs.put(DATA, chunks.get(0));
+    add(TASK + task, xattrs);
+  }
+
+  /** Whether an attempt has started an upload, although its task has no output. */
+  boolean hasUnclaimedUpload(String task, String attempt) throws IOException {
+    return find(cluster, path() + "/" + UPLOAD + uploadId(attempt, 0)).isPresent()
+        && !find(cluster, path() + "/" + TASK + task).isPresent();
+  }
+
+  /** Empty if the job has left this state. */
+  Optional<JobDirectory> moveTo(State next) throws IOException {
+    try {
+      cluster.change("rename", "source", path(), "destination", in(next).path());
+      return Optional.of(in(next));
+    } catch (Refusal e) {
+      if (e.is("NOT_FOUND")) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  private List<String> entries(String kind) throws IOException {
+    return names(cluster, path()).stream()
+        .filter(entry -> entry.startsWith(kind))
+        .collect(Collectors.toList());
+  }
+
+  /** The output of all tasks. */
+  Manifest committed() throws IOException {
+    Manifest all = new Manifest(new ArrayList<>(), new ArrayList<>());
+    Parallel.each(
+        entries(TASK),
+        task -> {
+          Manifest manifest = manifestOf(cluster.status(path() + "/" + task));
+          synchronized (all) {
+            all.uploads.addAll(manifest.uploads);
+            all.directories.addAll(manifest.directories);
+          }
+        });
+    return all;
+  }
+
+  private Manifest manifestOf(Entry task) throws IOException {
+    StringBuilder text = new StringBuilder(text(task, DATA));
+    for (int i = 1; i < Integer.parseInt(text(task, CHUNKS)); i++) {
+      text.append(text(cluster.status(path() + "/" + MORE + text(task, ATTEMPT) + "." + i), DATA));
+    }
+    return Manifest.decode(text.toString());
+  }
+
+  /** The uploads that have started, except those with these ids. */
+  List<Upload> uploadsExcept(Set<String> ids) throws IOException {
+    List<String> others = entries(UPLOAD);
+    others.removeIf(entry -> ids.contains(entry.substring(UPLOAD.length())));
+    List<Upload> uploads = Collections.synchronizedList(new ArrayList<>());
+    Parallel.each(
+        others,
+        entry ->
+            uploads.addAll(
+                Manifest.decode(text(cluster.status(path() + "/" + entry), DATA)).uploads));
+    return uploads;
+  }
+
+  void delete() throws IOException {
+    cluster.change("delete", "path", path(), "recursive", true);
+  }
+}

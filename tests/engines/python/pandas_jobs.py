@@ -24,8 +24,7 @@ def formats(place):
 def partitions(place):
     for rows in frame(0, 4), frame(4, 8):
         rows.to_parquet(place.url + "/t", partition_cols=["day"], storage_options=place.options)
-    # File by file, because PyArrow fails on the directory markers that s3fs lists.
-    stored = sorted(read(pandas.read_parquet, place.store, name[1:], columns=["id"]) for name in place.store.files())
+    stored = read(pandas.read_parquet, place.store, "t")  # This fails if a partition has a directory marker.
     return [read(pandas.read_parquet, place, "t", filters=[("day", "=", 1)]), stored]
 
 

@@ -5,6 +5,7 @@ import io.cadastre.core.api.proto.OperationId;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.mount.ImpliedDirectories;
+import io.cadastre.server.mount.ImpliedDirectories.Directory;
 import io.cadastre.server.namespace.operation.DeleteMarkersOperation;
 import io.cadastre.server.namespace.operation.StoreAccess;
 import io.cadastre.server.transaction.Applied;
@@ -13,6 +14,7 @@ import io.cadastre.server.transaction.KnownMarkers;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.MetadataExceptions;
 import io.cadastre.server.transaction.Transactions;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,28 +63,31 @@ final class MarkerCleanup {
       return change.get();
     }
     KnownMarkers markers = leadership.markers();
-    List<ImpliedDirectories.Directory> shrinking;
+    List<Long> aboveWritten = new ArrayList<>();
+    List<Long> shrinking = new ArrayList<>();
     try (AppliedView view = leadership.view()) {
-      // A sync may load the object before its commit, so the start of an upload is checked too.
-      written.stream()
-          .flatMap(path -> ImpliedDirectories.withoutFilesAbove(view, path).stream())
-          .forEach(directory -> markers.foundEmpty(directory.id()));
-      shrinking =
-          removed.stream()
-              .flatMap(
-                  path ->
-                      ImpliedDirectories.above(view, path).stream()
-                          .filter(directory -> directory.path().equals(path.parent())))
-              .toList();
+      for (NamespacePath path : written) {
+        for (Directory directory : ImpliedDirectories.above(view, path)) {
+          aboveWritten.add(directory.id());
+          // A sync may load the object before its commit, so the start of an upload checks too.
+          if (!ImpliedDirectories.holdsFile(view, directory.id())) {
+            markers.foundEmpty(directory.id());
+          }
+        }
+      }
+      for (NamespacePath path : removed) {
+        ImpliedDirectories.above(view, path).stream()
+            .filter(directory -> directory.path().equals(path.parent()))
+            .forEach(parent -> shrinking.add(parent.id()));
+      }
     }
     boolean publishes = !request.hasCreateFile() && !request.hasBeginUploads();
     return change
         .get()
-        .whenComplete(
-            (applied, failure) -> shrinking.forEach(parent -> markers.lostEntry(parent.id())))
+        .whenComplete((applied, failure) -> shrinking.forEach(markers::lostEntry))
         .thenCompose(
             applied ->
-                publishes && mayHaveMarkers(leadership, written)
+                publishes && aboveWritten.stream().anyMatch(markers::mayHaveMarker)
                     ? deleteAbove(leadership, call, written).thenApply(unused -> applied)
                     : CompletableFuture.completedFuture(applied));
   }
@@ -129,17 +134,6 @@ final class MarkerCleanup {
         .filter(path -> !path.isRoot())
         .forEach(path -> byParent.putIfAbsent(path.parent(), path));
     return byParent.values().stream().sorted().toList();
-  }
-
-  private static boolean mayHaveMarkers(Leadership leadership, List<NamespacePath> entries) {
-    if (entries.isEmpty() || leadership.isClosed()) {
-      return false;
-    }
-    try (AppliedView view = leadership.view()) {
-      return entries.stream()
-          .flatMap(entry -> ImpliedDirectories.above(view, entry).stream())
-          .anyMatch(directory -> leadership.markers().mayHaveMarker(directory.id()));
-    }
   }
 
   /** Never fails. */

@@ -2,7 +2,6 @@ package io.cadastre.server.transaction;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import java.util.Optional;
 
 /**
  * What the leader of one term knows about Cadastre's own markers in buckets, by the id of their
@@ -21,10 +20,6 @@ public final class KnownMarkers {
 
   private final Cache<Long, State> states =
       Caffeine.newBuilder().maximumSize(MAX_DIRECTORIES).executor(Runnable::run).build();
-
-  public Optional<State> of(long directoryId) {
-    return Optional.ofNullable(states.getIfPresent(directoryId));
-  }
 
   public boolean is(long directoryId, State state) {
     return states.getIfPresent(directoryId) == state;
@@ -46,7 +41,8 @@ public final class KnownMarkers {
 
   /** Whether the directory is known to have a marker, or possibly has one. */
   public boolean mayHaveMarker(long directoryId) {
-    return of(directoryId).filter(state -> state != State.NONE).isPresent();
+    State state = states.getIfPresent(directoryId);
+    return state != null && state != State.NONE;
   }
 
   /** As {@link #mayHaveMarker}, but true for only one caller, which then deletes the marker. */

@@ -19,7 +19,10 @@ final class ParquetEngine extends SparkEngine {
   public List<Job> jobs() {
     return List.of(
         new Job("the manual's example", this::example),
-        new Job("dynamic overwrite of partitions with odd names", this::dynamicOverwrite),
+        new Job(
+            "dynamic overwrite of partitions with odd names",
+            place -> dynamicOverwrite(session(place.url()), place)),
+        new Job("dynamic overwrite with the protocol of spark-hadoop-cloud", this::cloudOverwrite),
         new Job("overwrite after an append in the store", this::overwriteAfterOutsideAppend),
         new Job("leader kill during an append", this::leaderKill),
         new Job("leader kill during an overwrite with a multipart file", this::multipartOverwrite));
@@ -57,8 +60,17 @@ final class ParquetEngine extends SparkEngine {
     }
   }
 
-  private List<String> dynamicOverwrite(Place place) throws IOException {
+  private List<String> cloudOverwrite(Place place) throws IOException {
     SparkSession spark = session(place.url());
+    String cloud = "org.apache.spark.internal.io.cloud.";
+    spark.conf().set("spark.sql.sources.commitProtocolClass", cloud + "PathOutputCommitProtocol");
+    spark
+        .conf()
+        .set("spark.sql.parquet.output.committer.class", cloud + "BindingParquetOutputCommitter");
+    return dynamicOverwrite(spark, place);
+  }
+
+  private List<String> dynamicOverwrite(SparkSession spark, Place place) throws IOException {
     spark.conf().set("spark.sql.sources.partitionOverwriteMode", "dynamic");
     String[] columns = {"id", "concat('a b:%/ü', day) AS day"};
     rows(spark, 0, 6).selectExpr(columns).write().partitionBy("day").parquet(place.url());

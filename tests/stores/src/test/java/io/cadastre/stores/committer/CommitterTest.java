@@ -356,8 +356,8 @@ class CommitterTest {
           if (!completed.add(request.key())) {
             return Answer.error(404, "NoSuchUpload");
           }
-          store.get();
-          return Answer.error(500, "InternalError");
+          Answer done = store.get();
+          return done.status() == 200 ? Answer.error(500, "InternalError") : done;
         });
     lake.asEngine(
         () -> {

@@ -81,7 +81,7 @@ final class TrinoPlanning {
     Session bare = catalogs.hive(Route.BARE, place);
     Session gateway = catalogs.hive(Route.GATEWAY, place);
     List<String> results = new ArrayList<>();
-    try (SparkEngine engine = new ParquetEngine(sparkManual)) {
+    try (SparkEngine engine = new ParquetEngine(sparkManual, "Spark")) {
       SparkSession spark = engine.session(place.storeUrl());
       // The second write adds a file to day=1, and the partition day=2.
       for (int from : new int[] {0, 30}) {

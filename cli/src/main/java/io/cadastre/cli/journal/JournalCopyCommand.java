@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
       "Needs no master, and only reads the source. Verifies each file that it copies, and resumes"
           + " after an interruption. Run one at a time for each copy.",
       "Exit code: 0 if the copy is up to date, 1 if it is older than --max-age, 5 if a request"
-          + " failed, 7 if the source is empty or a file is damaged."
+          + " failed, 7 if the source is empty, a file is damaged, or the newest log has a gap."
     })
 final class JournalCopyCommand extends CliCommand {
   @Option(
@@ -92,7 +92,8 @@ final class JournalCopyCommand extends CliCommand {
   @Option(
       names = "--verify",
       description =
-          "Also read every file that the copy already has, and replace damaged ones from the source.")
+          "Also read every file that the copy already has, replace damaged ones from the source,"
+              + " and report all gaps in the log.")
   private boolean verify;
 
   @Override

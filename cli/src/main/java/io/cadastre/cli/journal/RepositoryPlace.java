@@ -174,6 +174,10 @@ public sealed class RepositoryPlace permits RepositoryView {
     BackupTools.Place place = existing(context, leaders.uri());
     Map<String, String> all =
         new TreeMap<>(ConfigKeys.BACKUP_OPTIONS.parse(leaders.options(), "the leader"));
+    if (options.keySet().stream().anyMatch(name -> name.endsWith(".profile"))) {
+      // A profile replaces the leader's keys.
+      all.values().removeIf(RepositoryPlace::isSecret);
+    }
     all.putAll(options);
     String secrets =
         all.keySet().stream()

@@ -64,6 +64,7 @@ final class CopyTools {
         .recoveryPoints()
         .forEach(
             (id, millis) -> lines.add("The copy has cluster " + id + " up to " + Json.utc(millis)));
+    result.warnings().forEach(warning -> lines.add("WARNING: " + warning));
     result.problems().forEach(problem -> lines.add("PROBLEM: " + problem));
     return lines;
   }
@@ -85,6 +86,7 @@ final class CopyTools {
                 Json.object()
                     .put("clusterId", point.getKey())
                     .time("recoveryPoint", point.getValue()))
+        .put("warnings", result.warnings())
         .put("problems", result.problems());
   }
 }

@@ -91,7 +91,12 @@ final class BackupCopier {
       throw transfer.refused(file, "needs release " + e.getMessage() + "; upgrade this host");
     }
     held.add(backup);
-    transfer.backups.incrementAndGet();
+    if (known.isPresent()) {
+      transfer.warnings.add(
+          "Backup " + id + " of the copy was damaged, and has been repaired from the source");
+    } else {
+      transfer.backups.incrementAndGet();
+    }
   }
 
   private void copyChunks(Backup backup) throws IOException {

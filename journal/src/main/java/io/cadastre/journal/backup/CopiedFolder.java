@@ -147,6 +147,38 @@ final class CopiedFolder {
     return points;
   }
 
+  /**
+   * Raft indexes that the log lacks, although it has later ones.
+   *
+   * @param afterNewest whether no backup is later, so that no restore gets past the gap
+   */
+  record Gap(long first, long last, boolean afterNewest) {}
+
+  /**
+   * Lists the log for its gaps.
+   *
+   * @param all whether to start at the oldest backup instead of the newest
+   */
+  List<Gap> gaps(boolean all) throws IOException {
+    List<Arrival> whole = arrivals.values().stream().filter(it -> it.backup().isWhole()).toList();
+    if (whole.isEmpty()) {
+      return List.of();
+    }
+    Manifest.Source newest = Collections.max(whole, BY_STATE).backup().manifest().source();
+    List<LogFile> log =
+        new ArrayList<>(new LogArchive(files, name).files(all ? 0 : newest.clusterMillis()));
+    log.sort(Comparator.comparingLong(LogFile::first));
+    List<Gap> gaps = new ArrayList<>();
+    long end = all ? logStart() : newest.raftIndex();
+    for (LogFile file : log) {
+      if (file.first() > end + 1) {
+        gaps.add(new Gap(end + 1, file.first() - 1, file.first() - 1 > newest.raftIndex()));
+      }
+      end = Math.max(end, file.last());
+    }
+    return gaps;
+  }
+
   private long logEndMillis(Manifest.Source backup) throws IOException {
     List<LogFile> log = new LogArchive(files, name).files(backup.clusterMillis());
     LogRun run = LogRun.of(log, backup.raftIndex());

@@ -6,8 +6,10 @@ import io.cadastre.core.repository.RepositoryFiles;
 import io.cadastre.journal.snapshot.Sha256;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -30,6 +32,7 @@ final class CopyTransfer {
   final AtomicLong chunks = new AtomicLong();
   final AtomicLong logFiles = new AtomicLong();
   final AtomicLong bytes = new AtomicLong();
+  final List<String> warnings = new CopyOnWriteArrayList<>();
   private final Optional<ObjectLock> lock;
   private boolean isSeparate;
 
@@ -50,7 +53,7 @@ final class CopyTransfer {
     String probe = RepositoryCopy.LOCKS + "/probe-" + UUID.randomUUID();
     copy.create(probe, new byte[0]);
     try {
-      isSeparate = ChunkFiles.entry(source, probe).isEmpty();
+      isSeparate = ChunkFiles.entry(source, nesting() + probe).isEmpty();
     } finally {
       copy.delete(probe);
     }
@@ -58,8 +61,19 @@ final class CopyTransfer {
       throw MetadataException.invalid(
           "repository",
           copy.place("")
-              + " is the source under another name; choose a place that the masters cannot write");
+              + (nesting().isEmpty() ? " is the source" : " is part of the source")
+              + " under another name; choose a place that the masters cannot write");
     }
+  }
+
+  /**
+   * The directory of the source that the copy would be if their stores were one, with a slash at
+   * its end. Empty if the copy's location is not below the source's.
+   */
+  String nesting() {
+    String from = source.place("").replaceAll("/*$", "") + "/";
+    String to = copy.place("").replaceAll("/*$", "") + "/";
+    return to.startsWith(from) ? to.substring(from.length()) : "";
   }
 
   /** Reads and verifies a file of the source; empty if the file is gone. */

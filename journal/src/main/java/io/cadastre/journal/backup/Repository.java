@@ -295,7 +295,12 @@ public final class Repository {
       throw new MetadataException(
               ErrorCode.NOT_FOUND,
               all.isEmpty()
-                  ? "There is no backup in " + place() + ": no manifest was found"
+                  ? "There is no backup in "
+                      + place()
+                      + ": no manifest was found"
+                      + (place().startsWith("s3")
+                          ? ". In a versioned bucket, --as-of selects the time at which it is read"
+                          : "")
                   : "There is no backup "
                       + id
                       + " in "

@@ -42,6 +42,7 @@ public final class RepositoryCopy {
    *
    * @param deleted the ids of the backups that have expired
    * @param recoveryPoints the latest time that the copy can restore, by cluster id
+   * @param warnings about the past, which no later run can change
    * @param requestFailed whether one of the problems is a failed request, which may be temporary
    */
   public record Result(
@@ -54,6 +55,7 @@ public final class RepositoryCopy {
       List<String> deleted,
       Map<String, Long> recoveryPoints,
       List<String> problems,
+      List<String> warnings,
       boolean requestFailed) {}
 
   private final RepositoryFiles copy;
@@ -97,6 +99,9 @@ public final class RepositoryCopy {
       }
       Set<String> offered = new TreeSet<>();
       problems.attempt("The source cannot be read", () -> offered.addAll(folders(transfer.source)));
+      if (!offered.isEmpty() && !transfer.nesting().isEmpty()) {
+        transfer.requireSeparate();
+      }
       names.addAll(offered);
       List<CopiedFolder> folders = new ArrayList<>();
       for (String name : names) {
@@ -150,6 +155,7 @@ public final class RepositoryCopy {
       if (prunes) {
         deleted.addAll(folder.prune(settings.keep(), nowMillis, progress));
       }
+      folder.gaps(settings.verifies()).forEach(gap -> report(folder, gap));
       folder.recoveryPoints().forEach((id, millis) -> points.merge(id, millis, Math::max));
       for (Backup backup : folder.backups()) {
         if (!backup.isWhole()) {
@@ -167,7 +173,26 @@ public final class RepositoryCopy {
         deleted,
         points,
         problems.messages(),
+        List.copyOf(transfer.warnings),
         problems.requestFailed());
+  }
+
+  private void report(CopiedFolder folder, CopiedFolder.Gap gap) {
+    String lacks =
+        "The log in "
+            + copy.place(folder.name().replace("/", ""))
+            + " lacks the entries "
+            + gap.first()
+            + " to "
+            + gap.last();
+    if (gap.afterNewest()) {
+      problems.add(
+          lacks
+              + ", so no later change can be restored. Run `cadastre journal backup`, and then copy again");
+    } else {
+      transfer.warnings.add(
+          lacks + ", so no time between them and the next backup can be restored");
+    }
   }
 
   private void renewLocks(Set<String> folders) throws IOException {

@@ -239,6 +239,46 @@ class RepositoryCopyTest {
   }
 
   @Test
+  void aRepairedBackupIsReportedAndIsNotNew() throws IOException {
+    copyOn(0);
+    copy.delete(chunk());
+    RepositoryCopy.Result result = copyOn(1);
+    assertThat(result.backups()).isZero();
+    assertThat(result.warnings())
+        .singleElement()
+        .asString()
+        .contains(source.first.id(), "repaired");
+  }
+
+  @Test
+  void aGapInTheLogIsAProblemUntilTheNextBackupAndThenAWarningOfVerify() throws IOException {
+    LogArchive archive = source.repository().archive(source.first);
+    ArchivedEntry later = archive.lastEntry().orElseThrow().toBuilder().setIndex(120).build();
+    archive.write(List.of(later), later.getIndex(), source.day(0), Era.FIRST);
+    assertThat(copyOn(1).problems())
+        .singleElement()
+        .asString()
+        .contains("entries 117 to 119", "journal backup");
+
+    source.add(source.day(1), 119);
+    assertThat(copyOn(1))
+        .satisfies(
+            run -> assertThat(run.problems()).isEmpty(),
+            run -> assertThat(run.warnings()).isEmpty());
+    RepositoryCopy.Result verified = run(source.files, copy, 1, true);
+    assertThat(verified.problems()).isEmpty();
+    assertThat(verified.warnings()).singleElement().asString().contains("entries 117 to 119");
+  }
+
+  @Test
+  void aCopyInsideItsSourceIsRefused() throws IOException {
+    RepositoryFiles inner = new DirectoryFiles(Files.createDirectory(source.root.resolve("inner")));
+    assertThatThrownBy(() -> run(source.files, inner, 0, false))
+        .hasMessageContaining("is part of the source");
+    assertThat(ids(inner)).isEmpty();
+  }
+
+  @Test
   void aCopyOntoItsSourceIsRefusedAndDeletesNothing() throws IOException {
     for (int day : List.of(1, 2, 3, 4, 50)) {
       Files.setLastModifiedTime(

@@ -59,6 +59,18 @@ class StoreBackupTest {
   }
 
   @Test
+  void aDrillNeedsItsOwnKeysOrAProfileForTheLeadersRepository() throws Exception {
+    try (S3StoreFixture store = new S3StoreFixture(directory.resolve("secrets"));
+        TestMaster master = withRepository(store, store.uri() + "/scheduled").start()) {
+      Shell shell = new Shell(directory, master.address());
+      shell.run("drill", "restore").refuses(2, "needs credentials", "s3.secret.key=env:VARIABLE");
+      assertThat(shell.run("drill", "restore", "--option=s3.profile=no-such-profile").err())
+          .contains("no-such-profile")
+          .doesNotContain("needs credentials");
+    }
+  }
+
+  @Test
   void inHdfs() throws Exception {
     try (HdfsStoreFixture store = new HdfsStoreFixture()) {
       store.mkdirs("backups");
@@ -97,16 +109,20 @@ class StoreBackupTest {
     return words;
   }
 
+  private TestMaster withRepository(StoreFixture store, String uri) {
+    String options =
+        store.options().entrySet().stream().map(Object::toString).collect(Collectors.joining(","));
+    return TestMaster.in(directory.resolve("master"))
+        .with("cadastre.master.backup.repository", uri)
+        .with("cadastre.master.backup.options", options);
+  }
+
   /** A master writes backup and log to the store, and a copy is restored from its folder. */
   private void archivedAndRestored(StoreFixture store) {
     String uri = store.uri() + "/scheduled";
-    String options =
-        store.options().entrySet().stream().map(Object::toString).collect(Collectors.joining(","));
     Path conf = directory.resolve("master.properties");
     try (TestMaster master =
-        TestMaster.in(directory.resolve("master"))
-            .with("cadastre.master.backup.repository", uri + "/")
-            .with("cadastre.master.backup.options", options)
+        withRepository(store, uri + "/")
             .with("cadastre.master.archive.interval", "200ms")
             .start()) {
       List<String> configured = List.of("--conf", master.writeConfiguration(conf).toString());

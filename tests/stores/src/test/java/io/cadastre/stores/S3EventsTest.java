@@ -79,7 +79,9 @@ class S3EventsTest {
     try (QueueServer queues = new QueueServer();
         S3StoreFixture bucket = new S3StoreFixture(directory.resolve("secrets"));
         TestMaster master =
-            TestMaster.in(directory.resolve("master")).with(COMPARE_INTERVAL, "0")) {
+            TestMaster.in(directory.resolve("master"))
+                .with(COMPARE_INTERVAL, "0")
+                .with("cadastre.master.ufs.events.sample.interval", "0")) {
       List<Integer> told = new ArrayList<>();
       for (int i = 0; i < changes; i++) {
         bucket.server().write(S3StoreFixture.PREFIX + "d" + i % 9 + "/f" + i, 1);
@@ -118,10 +120,14 @@ class S3EventsTest {
       }
       assertThat(events(master).getGaps()).as(events(master).getGapReason()).isEqualTo(1);
       master.stop();
-      master.with(COMPARE_INTERVAL, "1s").start();
-      await().until(() -> events(master).getMissed() > 0);
+      master
+          .with(COMPARE_INTERVAL, "1s")
+          .with("cadastre.master.ufs.events.max.delay", "2s")
+          .start();
+      // Each change counts once its own event is overdue.
+      await().until(() -> events(master).getMissed() >= lost);
+      await().until(() -> master.client().getStatus("/m/d0/f0").value().getSize() == 2);
       assertThat(events(master).getMissed()).isEqualTo(lost);
-      assertThat(master.client().getStatus("/m/d0/f0").value().getSize()).isEqualTo(2);
     }
   }
 

@@ -207,7 +207,8 @@ public final class ReadIndexService {
           .setPath(coverage.path().toString())
           .setStateIndex(coverage.index())
           .setDirectoryId(coverage.directoryId())
-          .setUpTo(coverage.upTo());
+          .setUpTo(coverage.upTo())
+          .setEvidenceIndex(coverage.evidence());
     }
     return response
         .setStateIndex(publishTo(request.getRaftId()).stateIndex())

@@ -282,7 +282,8 @@ public final class ReplicaReads {
                         NamespacePath.of(one.getPath()),
                         one.getStateIndex(),
                         one.getDirectoryId(),
-                        one.getUpTo()))
+                        one.getUpTo(),
+                        one.hasEvidenceIndex() ? one.getEvidenceIndex() : Coverage.ANY_EVIDENCE))
             .toList();
     return Verdict.answer(answer.getStaleReason(), covered);
   }

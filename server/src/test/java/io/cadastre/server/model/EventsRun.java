@@ -143,7 +143,11 @@ final class EventsRun implements Run {
 
   private void healthy() {
     long end = world.scheduler.now() + TimeUnit.SECONDS.toNanos(healthySeconds);
+    long hours = 0;
     while (world.scheduler.now() < end) {
+      if (TimeUnit.NANOSECONDS.toHours(world.scheduler.now()) > hours) {
+        System.out.println(++hours + " of " + healthySeconds / 3_600 + " hours simulated");
+      }
       IntStream.range(0, dice.chance(5) ? 60 : dice.below(3)).forEach(i -> change());
       if (dice.chance(20)) {
         changeOtherwise();

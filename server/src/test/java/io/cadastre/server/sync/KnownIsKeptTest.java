@@ -191,6 +191,21 @@ class KnownIsKeptTest {
   }
 
   @Test
+  void aReadBesideALoadThatStillHoldsItsDeletesShowsNoMixOfOldAndNew() {
+    sync.master.with("cadastre.master.ufs.deadline", "60s").restart();
+    sync.store.remove("small/x");
+    sync.store.write("small/z", 1);
+    Gate otherDirectory = sync.store.faults().on(StoreOperation.PAGE).at("big").page(1).pause();
+    CompletableFuture<?> load = CompletableFuture.runAsync(() -> sync.load("/m", ALL_AGAIN));
+    await().until(() -> sync.client.exists("/m/small/z", KNOWN).value());
+
+    assertThat(sync.names("/m/small", ReadOptions.DEFAULT)).containsExactly("y", "z");
+
+    otherDirectory.release();
+    load.join();
+  }
+
+  @Test
   void aListingThatFailsAfterANewFileLeavesNoMixOfOldAndNew() {
     sync.store.remove("big/f00000");
     sync.store.write("big/a", 1);

@@ -16,8 +16,18 @@ import io.cadastre.server.cache.Overrides;
  * @param directoryId the directory that was listed at the path; 0 if there was none
  * @param upTo the last name that was compared, if the sync has stopped there for a {@link Window};
  *     otherwise empty
+ * @param evidence the newest evidence against the listings that a check has found fresh. With newer
+ *     evidence, a run may have written only a part of its changes
  */
-public record Coverage(NamespacePath path, long index, long directoryId, String upTo) {
+public record Coverage(
+    NamespacePath path, long index, long directoryId, String upTo, long evidence) {
+  /** The read has compared the directory itself, or ignores evidence. */
+  public static final long ANY_EVIDENCE = Long.MAX_VALUE;
+
+  public Coverage(NamespacePath path, long index, long directoryId, String upTo) {
+    this(path, index, directoryId, upTo, ANY_EVIDENCE);
+  }
+
   public Coverage(NamespacePath path, long index, long directoryId) {
     this(path, index, directoryId, "");
   }
@@ -47,6 +57,9 @@ public record Coverage(NamespacePath path, long index, long directoryId, String 
     if (target.id() != directoryId || isReplaced(marks.facts().state(view, directoryId), depth)) {
       return false;
     }
+    if (evidence != ANY_EVIDENCE && evidence(view, marks, directoryId, depth) > evidence) {
+      return false;
+    }
     if (depth == SyncDepth.CHILDREN
         || SyncRow.of(view, directoryId).evidence().arrivalIndex() <= index) {
       return true;
@@ -54,6 +67,15 @@ public record Coverage(NamespacePath path, long index, long directoryId, String 
     // Arrivals in the mounts below are recorded here too, but those have their own coverage.
     return view.mounts().holdsMountBelow(path)
         && new Gaps(view, marks, index, gap -> {}).below(path, directoryId) == 0;
+  }
+
+  /** The newest evidence against the listings that a read of this depth shows. */
+  static long evidence(AppliedView view, Marks marks, long directoryId, SyncDepth depth) {
+    return switch (depth) {
+      case SELF -> 0;
+      case CHILDREN -> Overrides.ofListing(marks.facts().state(view, directoryId)).outdated();
+      case ALL -> SyncRow.of(view, directoryId).evidence().belowIndex();
+    };
   }
 
   private boolean isReplaced(DirectoryState directory, SyncDepth depth) {

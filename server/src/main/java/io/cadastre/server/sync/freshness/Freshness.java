@@ -271,11 +271,16 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
   }
 
   /** A read that never loads anything accepts any state. */
-  private static List<Coverage> covered(AppliedView view, Read read) {
+  private List<Coverage> covered(AppliedView view, Read read) {
+    if (read.loadType() == LoadType.NEVER && read.interval() < 0) {
+      return List.of();
+    }
     long id = read.isDirectory() ? read.target().id() : 0;
-    return read.loadType() == LoadType.NEVER && read.interval() < 0
-        ? List.of()
-        : List.of(new Coverage(read.path(), view.stateIndex(), id));
+    long evidence =
+        id == 0 || read.loadType() == LoadType.NEVER
+            ? Coverage.ANY_EVIDENCE
+            : Coverage.evidence(view, marks, id, read.depth());
+    return List.of(new Coverage(read.path(), view.stateIndex(), id, "", evidence));
   }
 
   /** Whether a read may be answered from a view. */
@@ -435,13 +440,15 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
   /**
    * Tests whether a valid listing still says that a directory lacks a name, given that it has no
    * such entry.
+   *
+   * @param despiteEvidence whether an outdated listing counts as valid
    */
   public Predicate<String> listedAbsent(
-      AppliedView view, Resolution directory, NamespacePath mountPoint) {
+      AppliedView view, Resolution directory, NamespacePath mountPoint, boolean despiteEvidence) {
     Covering listing = marks.covering(view, directory, mountPoint, SyncDepth.CHILDREN);
     StaleEntries invalid = marks.stale(view, directory.id());
-    return name ->
-        listing.exists() && listing.uncovered() != Invalid.ALL && invalid.sinceOrMerged(name) == 0;
+    Invalid uncovered = despiteEvidence ? listing.invalid() : listing.uncovered();
+    return name -> listing.exists() && uncovered != Invalid.ALL && invalid.sinceOrMerged(name) == 0;
   }
 
   private Optional<Read> atAnyAge(AppliedView view, NamespacePath path) {

@@ -370,6 +370,12 @@ public final class Marks {
         && covering(view, directory, mountPoint, SyncDepth.CHILDREN).invalidated();
   }
 
+  /** Whether evidence overrides the listing of a directory. */
+  public boolean isListingOutdated(
+      AppliedView view, Resolution directory, NamespacePath mountPoint) {
+    return covering(view, directory, mountPoint, SyncDepth.CHILDREN).isOutdated();
+  }
+
   /** Whether a change of this entry was announced, and has not been compared since. */
   public boolean isInvalid(AppliedView view, Resolution entry, NamespacePath mountPoint) {
     return covering(view, entry, mountPoint, SyncDepth.SELF).invalidated();

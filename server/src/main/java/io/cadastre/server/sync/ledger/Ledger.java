@@ -87,7 +87,7 @@ public final class Ledger implements AutoCloseable {
     this.memory = context.settings().runMemory().openFair();
     this.maxIds = Math.min(MAX_IDS, context.settings().deletesInMemory() / 2);
     this.deletes = new DeleteCollector(context, target);
-    this.unfinished = new UnfinishedListings(context, target.mount().mountId());
+    this.unfinished = new UnfinishedListings(context);
     this.recordsSkipped = SkippedEntries.areRecorded(view);
     this.marksKeys = KeyLeases.areChangesRecorded(view, target.mount());
   }
@@ -110,8 +110,8 @@ public final class Ledger implements AutoCloseable {
   }
 
   /** A listing that is not a window is about to create or change an entry of this directory. */
-  public void changing(long directoryId) {
-    unfinished.changing(directoryId);
+  public void changing(SyncTarget directory, long directoryId) {
+    unfinished.changing(directory, directoryId);
   }
 
   /** Holds a removal until the run's listings have ended. */

@@ -8,6 +8,7 @@ import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.server.effects.EvidenceRule;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncMode;
+import io.cadastre.server.sync.run.SyncTarget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -17,13 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The listed directories that a run has begun to change, and has not compared to their end. If the
- * run fails or stops there, their rows mix two states of the store, so their older marks must not
- * stay valid. Thread-safe.
- *
- * <p>A leader that dies cannot record that. So a run that the next leader would not resume outdates
- * the marks from before its start in advance. Other runs do not, because readers would then list
- * each directory that a load or a schedule is changing.
+ * The listed directories that a run has begun to change, and has not compared to their end. Their
+ * rows mix two states of the store, because a run writes its deletes last. So the run outdates the
+ * marks from before its start with its first change, and a read then lists the directory itself. If
+ * the run fails or stops there, it also outdates the marks of concurrent runs. Thread-safe.
  */
 final class UnfinishedListings {
   private static final Logger LOG = LoggerFactory.getLogger(UnfinishedListings.class);
@@ -32,45 +30,53 @@ final class UnfinishedListings {
   private static final int MAX_DIRECTORIES = 1_000;
 
   private final SyncContext context;
-  private final long mountId;
   private final Set<Long> ids = ConcurrentHashMap.newKeySet();
   private volatile boolean overflowed;
 
-  UnfinishedListings(SyncContext context, long mountId) {
-    this.mountId = mountId;
+  UnfinishedListings(SyncContext context) {
     this.context = context;
   }
 
-  void changing(long directoryId) {
+  void changing(SyncTarget directory, long directoryId) {
     if (context.mode() != SyncMode.COMPARE || ids.contains(directoryId)) {
       return;
     }
+    boolean hasRoom = ids.size() < MAX_DIRECTORIES;
     List<JournalRecord> evidence;
     try (AppliedView view = context.leadership().view()) {
       if (!context.marks().isListed(view, directoryId)) {
         return;
       }
-      // Events report such changes anyway, and only a valid mark can prove that one is missing.
-      boolean isRepeated =
-          context.how().outlivesLeader() || view.image(EventRows.TABLE).all().contains(mountId);
-      evidence =
-          isRepeated
-              ? List.of()
-              : EvidenceRule.outdatedListing(view, directoryId, context.run().beginIndex());
+      if (hasRoom && hasEvents(view, directory) && !isOutdated(view, directory)) {
+        context.run().outdatedListings.add(directoryId);
+      }
+      evidence = EvidenceRule.outdatedListing(view, directoryId, context.run().beginIndex());
     }
     if (!evidence.isEmpty()) {
       // The journal keeps the order, so no change is applied without this.
       var unused = context.leadership().appendBlocking(evidence);
     }
-    if (ids.size() < MAX_DIRECTORIES) {
+    if (hasRoom) {
       ids.add(directoryId);
     } else {
       overflowed = true;
     }
   }
 
+  private static boolean hasEvents(AppliedView view, SyncTarget directory) {
+    return view.image(EventRows.TABLE).all().contains(directory.mount().mountId());
+  }
+
+  private boolean isOutdated(AppliedView view, SyncTarget directory) {
+    return context
+        .directory(view, directory.path())
+        .map(found -> context.marks().isListingOutdated(view, found, directory.mount().path()))
+        .orElse(true);
+  }
+
   void finished(long directoryId) {
     ids.remove(directoryId);
+    context.run().outdatedListings.remove(directoryId);
   }
 
   /**

@@ -401,7 +401,7 @@ final class SpanJoin {
   private void noteFirstChange() {
     if (!changes && !directory.created() && source() != Pending.Source.LOOKUP) {
       changes = true;
-      ledger.changing(directory.id());
+      ledger.changing(target, directory.id());
     }
   }
 

@@ -31,6 +31,12 @@ public final class RunState {
   /** The last directory that was absent and then present, and so has to be compared again. */
   public final AtomicReference<NamespacePath> returned = new AtomicReference<>();
 
+  /**
+   * The directories of a mount with events whose listings only this run has outdated. Reads have
+   * trusted those listings, so they still prove that an event is missing.
+   */
+  public final Set<Long> outdatedListings = new ConcurrentSkipListSet<>();
+
   /** The sources of the lengthy renames and deletes that the run has seen. */
   public final Set<NamespacePath> lengthySources = new ConcurrentSkipListSet<>();
 

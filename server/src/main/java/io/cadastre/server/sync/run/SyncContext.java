@@ -126,11 +126,6 @@ public record SyncContext(
       return mode.writes() && !overrideGuard;
     }
 
-    /** Whether the next leader resumes or repeats the run, even if no caller waits for it. */
-    public boolean outlivesLeader() {
-      return origin == Origin.LOAD || origin == Origin.SCHEDULE || origin == Origin.INVALIDATION;
-    }
-
     public boolean onAccess() {
       return origin == Origin.ACCESS || origin == Origin.CHANGE;
     }

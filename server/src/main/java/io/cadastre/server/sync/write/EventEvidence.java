@@ -47,8 +47,9 @@ record EventEvidence(SyncContext context, AppliedView view) {
         .directory(view, directory.path())
         .ifPresent(
             found -> {
+              boolean own = context.run().outdatedListings.contains(found.id());
               Predicate<String> wasAbsent =
-                  context.freshness().listedAbsent(view, found, directory.mount().path());
+                  context.freshness().listedAbsent(view, found, directory.mount().path(), own);
               long minMtimeMillis = minMtimeMillis(directory, found);
               for (Pending create : creates) {
                 UfsStatus status = ((SyncDecision.Create) create.decision()).status();

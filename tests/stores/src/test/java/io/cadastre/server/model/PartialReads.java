@@ -80,7 +80,7 @@ final class PartialReads {
     changeOutside(0, 70);
     // A directory is listed whole after a few steps, so only short rounds often end without that.
     for (int left = dice.oneOf(1, 2, STEPS, STEPS); left > 0; left--) {
-      switch (dice.below(12)) {
+      switch (dice.below(13)) {
         case 0, 1 -> changeOutside(dice.oneOf(10, 40, 100), dice.oneOf(10, 50));
         case 2 -> changeOutside(dice.oneOf(30, 70), 0);
         case 3, 4 -> listPart();
@@ -89,6 +89,7 @@ final class PartialReads {
         case 7 -> load();
         case 8 -> changeInBatch();
         case 9 -> pause();
+        case 10 -> listBesideLoad();
         default -> listWhole();
       }
     }
@@ -259,6 +260,18 @@ final class PartialReads {
           directory, LoadOptions.DEFAULT.withRecursive(dice.chance(50)), progress -> {});
       guard.check(known());
     }
+  }
+
+  /** A background load writes its creates page by page, and its deletes at its end. */
+  private void listBesideLoad() {
+    listWhole();
+    changeOutside(dice.oneOf(5, 10), 50);
+    world.history.note("start a forced load");
+    LoadOptions forced = LoadOptions.DEFAULT.withRecursive(true).withForce(true);
+    long task = world.client.startLoad(directory, forced).value().getTaskId();
+    do {
+      listWhole();
+    } while (world.client.listTasks(task, 0).value().getTasks(0).getEndedMillis() == 0);
   }
 
   /** Uploads some files and commits or abandons them, and may then delete them. */

@@ -19,7 +19,7 @@ public final class SharedPlaces {
   private SharedPlaces() {}
 
   /** Whether another writable mount, or a peer cluster, shows a part of this subtree. */
-  static boolean isShared(AppliedView view, MountResolution path) {
+  public static boolean isShared(AppliedView view, MountResolution path) {
     long mountId = path.mount().mountId();
     return rootOf(view, mountId)
         .map(root -> root.resolve(path.relativePath()))

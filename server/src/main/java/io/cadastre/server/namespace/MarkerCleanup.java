@@ -4,6 +4,7 @@ import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.OperationId;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.server.effects.WriteLeases;
 import io.cadastre.server.mount.ImpliedDirectories;
 import io.cadastre.server.mount.ImpliedDirectories.Directory;
 import io.cadastre.server.namespace.operation.DeleteMarkersOperation;
@@ -67,10 +68,14 @@ final class MarkerCleanup {
     List<Long> shrinking = new ArrayList<>();
     try (AppliedView view = leadership.view()) {
       for (NamespacePath path : written) {
+        // A sync may load the object before its commit, so the start of an upload checks too.
+        // What an earlier leader found at that time is lost.
+        boolean inherited =
+            WriteLeases.row(view, path).named().stream()
+                .anyMatch(writer -> writer.sinceIndex() <= leadership.inheritedIndex());
         for (Directory directory : ImpliedDirectories.above(view, path)) {
           aboveWritten.add(directory.id());
-          // A sync may load the object before its commit, so the start of an upload checks too.
-          if (!ImpliedDirectories.holdsFile(view, directory.id())) {
+          if (inherited || !ImpliedDirectories.holdsFile(view, directory.id())) {
             markers.foundEmpty(directory.id());
           }
         }

@@ -178,6 +178,44 @@ class S3MarkersTest extends AbstractMountedBucketTest {
     assertThat(exists("/m/d/f")).isTrue();
   }
 
+  @Test
+  void aCommitDeletesTheMarkerAfterAFailoverAndASync() {
+    start("other");
+    client.createDirectory("/m/d");
+    client.createFile("/m/d/f", UPLOAD);
+    master.restart();
+    client = master.client();
+    write("d/f", "d/f");
+    client.loadMetadata("/m", SYNC, progress -> {});
+
+    client.completeFile("/m/d/f", CompleteOptions.DEFAULT.withOverwrite(true));
+
+    assertThat(keys()).containsExactly("d/f", "other");
+  }
+
+  /** Another mount stands for another cluster: neither sees the intents of the other. */
+  @ParameterizedTest
+  @ValueSource(strings = {"delete", "delete a tree", "rename"})
+  void twoMountsThatRemoveTheLastEntriesKeepTheirDirectory(String change) {
+    start(change.equals("delete") ? "d/0" : "d/0/f", "d/1", "other");
+    mount("/peer");
+    s3.between(
+        (request, store) -> {
+          if (request.operation().name().startsWith("DELETE")) {
+            bucket.remove("d/1");
+          }
+          return store.get();
+        });
+
+    switch (change) {
+      case "delete" -> client.delete("/m/d/0", DeleteOptions.DEFAULT);
+      case "rename" -> client.rename("/m/d/0", "/m/moved", false);
+      default -> deleteTree("/m/d/0");
+    }
+
+    assertThat(bucket.objects("d/").keySet()).containsExactly("d/");
+  }
+
   /** Each delete sees the other's file in the bucket. */
   @Test
   void concurrentDeletesOfTheLastFilesKeepTheirDirectory() {

@@ -133,32 +133,46 @@ final class FencedStore {
   void deleteFiles(Map<String, String> fingerprints) {
     lastEntries.keepParents(fingerprints.keySet());
     send(deadline -> store.deleteFiles(fingerprints, deadline));
+    lastEntries.restoreSharedParents(fingerprints.keySet());
   }
 
   void delete(String path, String fingerprint) {
     lastEntries.keepParents(Set.of(path));
     send(deadline -> store.delete(path, fingerprint, deadline));
+    lastEntries.restoreSharedParents(Set.of(path));
   }
 
   void deleteRecursive(String path) {
     lastEntries.keepParents(Set.of(path));
     send(deadline -> store.deleteRecursive(path, deadline));
+    lastEntries.restoreSharedParents(Set.of(path));
   }
 
   UfsStatus rename(String source, String destination, String fingerprint) {
-    keepSourceParent(source, destination);
-    return change(deadline -> store.rename(source, destination, fingerprint, deadline));
+    return move(
+        source, destination, deadline -> store.rename(source, destination, fingerprint, deadline));
   }
 
   UfsStatus replace(String source, String destination, String fingerprint, String replaced) {
-    keepSourceParent(source, destination);
-    return change(deadline -> store.replace(source, destination, fingerprint, replaced, deadline));
+    return move(
+        source,
+        destination,
+        deadline -> store.replace(source, destination, fingerprint, replaced, deadline));
   }
 
-  private void keepSourceParent(String source, String destination) {
-    if (!UfsPath.isPrefix(UfsPath.parent(source), UfsPath.parent(destination))) {
-      lastEntries.keepParents(Set.of(source));
-    }
+  private UfsStatus move(
+      String source, String destination, Function<StoreDeadline, UfsStatus> request) {
+    lastEntries.keepParents(leaving(source, destination));
+    UfsStatus moved = change(request);
+    lastEntries.restoreSharedParents(leaving(source, destination));
+    return moved;
+  }
+
+  /** The source, unless its parent also holds the destination. */
+  private static Set<String> leaving(String source, String destination) {
+    return UfsPath.isPrefix(UfsPath.parent(source), UfsPath.parent(destination))
+        ? Set.of()
+        : Set.of(source);
   }
 
   boolean isHalfRenamed(OpenIntent rename) {
@@ -172,11 +186,17 @@ final class FencedStore {
 
   UfsStep.Result step(UfsStep step) {
     if (step.action() == UfsStep.Action.PREPARE) {
-      keepSourceParent(step.path(), step.destination());
+      lastEntries.keepParents(leaving(step.path(), step.destination()));
     } else if (step.action() == UfsStep.Action.DELETE && step.position().isEmpty()) {
       lastEntries.keepParents(Set.of(step.path()));
     }
-    return change(deadline -> store.step(step, deadline));
+    UfsStep.Result result = change(deadline -> store.step(step, deadline));
+    if (result.finished() && step.action() == UfsStep.Action.DELETE) {
+      lastEntries.restoreSharedParents(Set.of(step.path()));
+    } else if (result.finished() && step.action() == UfsStep.Action.DELETE_ORIGINALS) {
+      lastEntries.restoreSharedParents(leaving(step.path(), step.destination()));
+    }
+    return result;
   }
 
   /** When a step that starts now stops sending requests, by {@link System#nanoTime()}. */

@@ -9,6 +9,7 @@ import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.server.effects.IntentKind;
+import io.cadastre.server.effects.SharedPlaces;
 import io.cadastre.server.mount.ImpliedDirectories;
 import io.cadastre.server.transaction.OpenIntents;
 import io.cadastre.ufs.spi.KeyNote;
@@ -18,21 +19,28 @@ import io.cadastre.ufs.spi.UfsPath;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a directory of a bucket whose last entries are removed by concurrent changes. The store
  * writes no marker if it sees another key, but that key may be leaving too. Each change journals
- * its intent before it checks, so the later of two changes sees the earlier one.
+ * its intent before it checks, so the later of two changes sees the earlier one. The changes of
+ * other clusters and mounts are not visible in that way, so a shared directory is checked
+ * afterwards.
  */
 record LastEntries(FencedStore store, MountPoint mount) {
+  private static final Logger LOG = LoggerFactory.getLogger(LastEntries.class);
+
   /** A directory with more empty or incomplete entries before its first file is listed instead. */
   private static final int MAX_SEARCHED_ENTRIES = 100;
 
   /** Call it before the first request that removes these store paths. */
   void keepParents(Collection<String> paths) {
-    if (!mount.isS3() || store.call().leadership().intents().open() <= 1) {
+    if (!mount.isS3() || paths.isEmpty() || store.call().leadership().intents().open() <= 1) {
       return;
     }
     Set<String> leaving = new HashSet<>(paths);
@@ -54,6 +62,41 @@ record LastEntries(FencedStore store, MountPoint mount) {
                   || (view.hasTotals() && keepsKnownFile(view, parent, leaving)));
     }
     contended.stream().filter(parent -> wouldVanish(parent, leaving)).forEach(store::keepDirectory);
+  }
+
+  /**
+   * Call it when these store paths have been removed. A failure leaves the directory to the next
+   * sync, because the change itself has succeeded.
+   */
+  void restoreSharedParents(Collection<String> paths) {
+    if (!mount.isS3()) {
+      return;
+    }
+    List<String> parents;
+    try (AppliedView view = store.call().view()) {
+      parents =
+          paths.stream()
+              .map(UfsPath::parent)
+              .distinct()
+              .filter(parent -> !parent.isEmpty() && store.raw().impliesDirectory(parent))
+              .filter(parent -> isShared(view, parent))
+              .toList();
+    }
+    try {
+      if (!parents.isEmpty()) {
+        Set<String> present = store.raw().statuses(parents, store.deadline()).keySet();
+        parents.stream().filter(parent -> !present.contains(parent)).forEach(store::keepDirectory);
+      }
+    } catch (UfsException e) {
+      LOG.debug("Cannot check that {} still exists: {}", parents.get(0), e.getMessage());
+    }
+  }
+
+  private boolean isShared(AppliedView view, String directory) {
+    return view.mounts()
+        .resolve(NamespacePath.of(mount.path() + "/" + directory))
+        .filter(on -> SharedPlaces.isShared(view, on))
+        .isPresent();
   }
 
   private boolean keepsKnownFile(AppliedView view, String directory, Set<String> leaving) {

@@ -40,6 +40,7 @@ public final class Leadership implements AutoCloseable {
   private final InFlightOperations inFlight = new InFlightOperations(intents);
   private final KeyHistory keys;
   private final KnownMarkers markers = new KnownMarkers();
+  private final CreatedDirectories created = new CreatedDirectories();
   private final ReadOnlyGate readOnly;
   private volatile boolean closed;
 
@@ -83,6 +84,10 @@ public final class Leadership implements AutoCloseable {
 
   public KnownMarkers markers() {
     return markers;
+  }
+
+  public CreatedDirectories created() {
+    return created;
   }
 
   public LockTable locks() {

@@ -107,7 +107,7 @@ final class NewDirectories {
   }
 
   /**
-   * Checks the store, and notes that the directories which these records create have no markers.
+   * Checks the store, and notes that the directories which these records create have no keys.
    *
    * @param withParents whether the change may bring back a parent that the bucket has lost
    * @return those parents
@@ -115,6 +115,7 @@ final class NewDirectories {
    *     store
    */
   List<Discovery> check(FencedStore store, boolean withParents, List<JournalRecord> records) {
+    long checkedNanos = System.nanoTime();
     List<Discovery> lost = new ArrayList<>();
     try {
       // The upload that has added a parent has also checked it.
@@ -142,7 +143,12 @@ final class NewDirectories {
         .filter(JournalRecord::hasCreateInode)
         .map(record -> record.getCreateInode().getRow().toByteArray())
         .filter(InodeRow::isDirectory)
-        .forEach(row -> store.markers().set(InodeRow.id(row), KnownMarkers.State.NONE));
+        .map(InodeRow::id)
+        .forEach(
+            id -> {
+              store.markers().set(id, KnownMarkers.State.NONE);
+              store.call().leadership().created().add(id, checkedNanos);
+            });
     return lost;
   }
 

@@ -107,7 +107,8 @@ public final class StoreChangePlanner implements StoreAccess {
       Resolution file,
       List<JournalRecord> parents,
       List<JournalRecord> lease,
-      boolean mayReplaceUnknown) {
+      boolean mayReplaceUnknown,
+      boolean trustsNewParent) {
     return new CreateChange(
             mounted,
             mount,
@@ -120,6 +121,7 @@ public final class StoreChangePlanner implements StoreAccess {
             mayReplaceUnknown || file.exists(),
             ownersDenied,
             context)
+        .trustingNewParent(trustsNewParent)
         .orRead();
   }
 

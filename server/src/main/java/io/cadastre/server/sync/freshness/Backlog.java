@@ -7,6 +7,9 @@ import io.cadastre.journal.store.SyncRow;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.cache.DirectoryState;
 import io.cadastre.server.cache.Overrides;
+import io.cadastre.server.effects.WriteLeases;
+import io.cadastre.server.mount.NameStates;
+import io.cadastre.server.transaction.CreatedDirectories;
 import io.cadastre.server.transaction.KeyHistory;
 import java.util.List;
 import java.util.Optional;
@@ -17,9 +20,10 @@ import java.util.Optional;
  * everything, so it is only for subtrees that were loaded completely. Thread-safe.
  *
  * <p>Keys that a client has written under a lease are left to their first reader, so that such a
- * write costs no more requests than on the bare store.
+ * write costs no more requests than on the bare store. So are open uploads, and the directories
+ * that the cluster has created for them.
  */
-public record Backlog(SyncRules rules, Marks marks, KeyHistory keys) {
+public record Backlog(SyncRules rules, Marks marks, KeyHistory keys, CreatedDirectories created) {
   /** What a directory needs. All but SUBTREE leave its subdirectories to be inspected. */
   public enum Need {
     NOTHING,
@@ -64,6 +68,13 @@ public record Backlog(SyncRules rules, Marks marks, KeyHistory keys) {
     boolean listed = marks.wasLoaded(view, target, mount.path(), SyncDepth.CHILDREN);
     boolean isNew = !listed && !path.equals(mount.path()) && isComplete(view, mount, path.parent());
     if (isNew
+        && created.contains(id)
+        && !isWholeInvalid
+        && Overrides.ofEntries(state) <= handledIndex
+        && areLeftToReaders(view, mount, path, marks.stale(view, id).names())) {
+      return Optional.of(new Finding(path, id, Need.NOTHING, List.of()));
+    }
+    if (isNew
         || (isWholeInvalid
             && marks.wasLoaded(view, target, mount.path(), SyncDepth.ALL)
             && marks.covering(view, target, mount.path(), SyncDepth.ALL).invalid()
@@ -84,7 +95,7 @@ public record Backlog(SyncRules rules, Marks marks, KeyHistory keys) {
     }
     List<String> names =
         entries.invalidated() ? marks.stale(view, directory.id()).names() : List.of();
-    if (names.isEmpty() || areLeftToReaders(mount, path, names)) {
+    if (names.isEmpty() || areLeftToReaders(view, mount, path, names)) {
       return new Finding(path, directory.id(), Need.NOTHING, List.of());
     }
     return new Finding(
@@ -94,11 +105,16 @@ public record Backlog(SyncRules rules, Marks marks, KeyHistory keys) {
         names);
   }
 
-  /** Whether everything below a directory was loaded once. */
+  /** Whether everything below a directory was loaded once, or was created by the cluster. */
   public boolean isComplete(AppliedView view, MountPoint mount, NamespacePath path) {
     return rules
         .directory(view, path)
-        .filter(found -> marks.wasLoaded(view, found, mount.path(), SyncDepth.ALL))
+        .filter(
+            found ->
+                marks.wasLoaded(view, found, mount.path(), SyncDepth.ALL)
+                    || (!path.equals(mount.path())
+                        && created.contains(found.id())
+                        && isComplete(view, mount, path.parent())))
         .isPresent();
   }
 
@@ -133,12 +149,16 @@ public record Backlog(SyncRules rules, Marks marks, KeyHistory keys) {
   }
 
   /** With store events, another program's change may have invalidated the same name. */
-  private boolean areLeftToReaders(MountPoint mount, NamespacePath directory, List<String> names) {
+  private boolean areLeftToReaders(
+      AppliedView view, MountPoint mount, NamespacePath directory, List<String> names) {
     return mount.options().stream().noneMatch(option -> option.name().startsWith("s3.events."))
         && names.stream()
             .allMatch(
                 name ->
-                    NamespacePath.isValidComponent(name) && keys.wasWritten(directory.child(name)));
+                    NameStates.fits(directory, name)
+                        && NamespacePath.isValidComponent(name)
+                        && (keys.wasWritten(directory.child(name))
+                            || (mount.isS3() && WriteLeases.isHeld(view, directory.child(name)))));
   }
 
   /** Whether a subdirectory is worth inspecting. */

@@ -29,7 +29,11 @@ public final class InvalidationRuns {
   }
 
   public Backlog backlog(Leadership leadership) {
-    return new Backlog(memory.rules(), memory.freshness(leadership).marks(), leadership.keys());
+    return new Backlog(
+        memory.rules(),
+        memory.freshness(leadership).marks(),
+        leadership.keys(),
+        leadership.created());
   }
 
   /** A run, and the requests for which it has not paid yet. */

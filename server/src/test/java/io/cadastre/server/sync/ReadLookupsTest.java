@@ -19,11 +19,14 @@ import io.cadastre.journal.record.Records;
 import io.cadastre.server.admission.User;
 import io.cadastre.server.cache.CheckedBlocks;
 import io.cadastre.server.replica.ReadNeed;
+import io.cadastre.server.replica.ReadPass;
 import io.cadastre.server.replica.Recency;
+import io.cadastre.server.replica.ReplicaReads;
 import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.testing.Lookups;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -145,6 +148,25 @@ class ReadLookupsTest {
     assertThat(syncsForEngine(path)).isTrue();
     sync.client.rename("/m/delta/db/table/_delta_log", "/m/delta/db/table/old", false);
     assertThat(syncsForEngine(path)).isFalse();
+  }
+
+  /** The view could otherwise have the creates of the load, and not yet its deletes. */
+  @Test
+  void aListingThatWasFoundFreshIsNotAnsweredAfterALoadHasBegunToChangeIt() {
+    sync.store.write("changing/old", 1);
+    sync.load("/m/changing", SyncFixture.ALL_AGAIN);
+    ReplicaReads reads = sync.master.reads();
+    Map<ReadNeed, ReadPass> checked = new HashMap<>();
+    for (SyncDepth depth : List.of(SyncDepth.CHILDREN, SyncDepth.ALL)) {
+      ReadNeed need =
+          need("/m/changing", depth, SyncOptions.newBuilder().setIntervalMillis(-1).build());
+      checked.put(need, reads.ready(need, () -> null).join());
+    }
+    sync.store.write("changing/new", 1);
+
+    sync.load("/m/changing", SyncFixture.ALL_AGAIN);
+
+    checked.forEach((need, pass) -> assertThat(reads.coveredView(need, pass)).isEmpty());
   }
 
   /** Whether a read that asks for fresh tables, as Hadoop's and Python's do, goes to the store. */

@@ -169,6 +169,7 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
     rules.readPaths().add(view, read);
     SyncDepth depth = read.exists() && !read.isDirectory() ? SyncDepth.SELF : read.depth();
     Covering covering = covering(view, read, depth);
+    long evidenceBelow = covering.evidenceBelow();
     Reason reason = reason(view, read, depth, covering, now);
     if (reason != null && depth == SyncDepth.ALL && isLeaf(view, read)) {
       Covering listing = covering(view, read, SyncDepth.CHILDREN);
@@ -189,7 +190,8 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
     if (reason != null && !isKnownAbsent(view, read, covering, now)) {
       return new Verdict(List.of(new Due(query, read, reason)), loaded, "", state, List.of());
     }
-    return new Verdict(List.of(), loaded, rules.staleReason(mount), state, covered(view, read));
+    return new Verdict(
+        List.of(), loaded, rules.staleReason(mount), state, covered(view, read, evidenceBelow));
   }
 
   /** A directory without subdirectories is covered by its listing. */
@@ -271,15 +273,18 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
   }
 
   /** A read that never loads anything accepts any state. */
-  private List<Coverage> covered(AppliedView view, Read read) {
+  private List<Coverage> covered(AppliedView view, Read read, long evidenceBelow) {
     if (read.loadType() == LoadType.NEVER && read.interval() < 0) {
       return List.of();
     }
     long id = read.isDirectory() ? read.target().id() : 0;
-    long evidence =
-        id == 0 || read.loadType() == LoadType.NEVER
-            ? Coverage.ANY_EVIDENCE
-            : Coverage.evidence(view, marks, id, read.depth());
+    long evidence = Coverage.ANY_EVIDENCE;
+    if (id != 0 && read.loadType() != LoadType.NEVER) {
+      evidence =
+          read.depth() == SyncDepth.ALL
+              ? evidenceBelow
+              : Coverage.evidence(view, marks, id, read.depth());
+    }
     return List.of(new Coverage(read.path(), view.stateIndex(), id, "", evidence));
   }
 

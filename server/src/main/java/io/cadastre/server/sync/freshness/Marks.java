@@ -70,6 +70,7 @@ public final class Marks {
    * @param invalid what an invalidation overrides
    * @param outdated what evidence overrides
    * @param since the state index of the newest of those
+   * @param evidenceBelow for a recursive request, the newest evidence in or below its directory
    */
   record Covering(
       long millis,
@@ -79,7 +80,8 @@ public final class Marks {
       int level,
       Invalid invalid,
       Invalid outdated,
-      long since) {
+      long since,
+      long evidenceBelow) {
 
     Covering(long millis, long index, long completeIndex, SyncDepth depth, int level) {
       this(
@@ -90,6 +92,7 @@ public final class Marks {
           level,
           Invalid.NOTHING,
           Invalid.NOTHING,
+          0,
           0);
     }
 
@@ -164,12 +167,28 @@ public final class Marks {
     }
 
     private Covering withInvalid(Invalid what, long from) {
-      return new Covering(millis, index, completeIndex, depth, level, what, outdated, from);
+      return new Covering(
+          millis, index, completeIndex, depth, level, what, outdated, from, evidenceBelow);
     }
 
     private Covering withOutdated(Invalid what, long from) {
       return new Covering(
-          millis, index, completeIndex, depth, level, invalid, what, Math.max(since, from));
+          millis,
+          index,
+          completeIndex,
+          depth,
+          level,
+          invalid,
+          what,
+          Math.max(since, from),
+          evidenceBelow);
+    }
+
+    private Covering withEvidenceBelow(long newest) {
+      return newest == evidenceBelow
+          ? this
+          : new Covering(
+              millis, index, completeIndex, depth, level, invalid, outdated, since, newest);
     }
   }
 
@@ -394,6 +413,7 @@ public final class Marks {
         found.outdated == 0 || found.keep(mark -> mark.comparedSince(found.outdated))
             ? Invalid.NOTHING
             : Invalid.ALL;
+    long evidenceBelow = 0;
     if (depth != SyncDepth.SELF && target.isDirectory()) {
       long id = target.id();
       boolean old =
@@ -406,6 +426,7 @@ public final class Marks {
       } else {
         SyncRow row = SyncRow.of(view, id);
         found.inside = row.belowIndex();
+        evidenceBelow = row.evidence().belowIndex();
         if (outdated == Invalid.NOTHING && (old || !isComplete(view, found, row.evidence()))) {
           outdated = Invalid.INSIDE;
         }
@@ -415,7 +436,9 @@ public final class Marks {
       outdated = depth == SyncDepth.ALL && target.isDirectory() ? Invalid.INSIDE : Invalid.ALL;
     }
     boolean one = depth == SyncDepth.SELF || !target.exists();
-    Covering best = best(found, one, depth == SyncDepth.ALL ? view.invalidatedIndex() : 0);
+    Covering best =
+        best(found, one, depth == SyncDepth.ALL ? view.invalidatedIndex() : 0)
+            .withEvidenceBelow(evidenceBelow);
     return outdated == Invalid.NOTHING ? best : best.withOutdated(outdated, found.outdated);
   }
 

@@ -39,7 +39,9 @@ final class Effects {
         listsAll
             && covered == SyncModel.Depth.ALL
             && marks.isSubtreeUncovered(namespace, read.path());
-    if (read.freshness() == Freshness.NOW || (due && listsAll)) {
+    boolean checksFileAbove =
+        read.freshness() == Freshness.LOAD_MISSING && isBelowFile(namespace, read.path());
+    if (read.freshness() == Freshness.NOW || checksFileAbove || (due && listsAll)) {
       SyncModel.compare(namespace, read.path(), depth, SyncModel.Scope.ALL);
     } else if (due) {
       compare(namespace, read.path(), depth, marks);
@@ -47,6 +49,16 @@ final class Effects {
         && !(self && namespace.find(read.path()) != null)) {
       SyncModel.run(namespace, read.path(), depth, false, Trouble.NONE, "", marks);
     }
+  }
+
+  private static boolean isBelowFile(Namespace namespace, String path) {
+    for (int slash = path.indexOf('/', 1); slash > 0; slash = path.indexOf('/', slash + 1)) {
+      Inode above = namespace.find(path.substring(0, slash));
+      if (above != null && !above.directory) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Who reads everything below a path reads the mounts there. */

@@ -91,6 +91,19 @@ class VerdictTest {
     assertThat(files()).isEqualTo(3);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theLoadTypeAlwaysFindsANameBelowAFileThatHasBecomeADirectory(boolean bucket) {
+    sync.store.write("t", 1);
+    start(bucket);
+    assertThat(sync.exists("/m/t")).isTrue();
+    sync.store.remove("t");
+    sync.store.write("t/part", 1);
+
+    ReadOptions always = ReadOptions.DEFAULT.withLoadType(LoadType.ALWAYS);
+    assertThat(sync.client.exists("/m/t/part", always).value()).isTrue();
+  }
+
   @Test
   void aLoadThatFindsSuccessOutdatesTheOlderListingsBelowIt() throws Exception {
     sync.store.write("job/day=9/first", 1);

@@ -248,6 +248,10 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
         && rules.hasIntervalBelow(view, read.path(), read.options())) {
       return Reason.EXPIRED;
     }
+    // A load would keep the known file above the path, although the store may have a directory.
+    if (read.loadType() == LoadType.ALWAYS && read.target() == null) {
+      return Reason.EXPIRED;
+    }
     return loads ? Reason.LOAD : null;
   }
 

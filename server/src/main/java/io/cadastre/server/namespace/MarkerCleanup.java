@@ -89,12 +89,25 @@ final class MarkerCleanup {
     boolean publishes = !request.hasCreateFile() && !request.hasBeginUploads();
     return change
         .get()
-        .whenComplete((applied, failure) -> shrinking.forEach(markers::lostEntry))
+        .whenComplete((applied, failure) -> noteRemovals(leadership, shrinking))
         .thenCompose(
             applied ->
                 publishes && aboveWritten.stream().anyMatch(markers::mayHaveMarker)
                     ? deleteAbove(leadership, call, written).thenApply(unused -> applied)
                     : CompletableFuture.completedFuture(applied));
+  }
+
+  /** An open upload may refill an emptied directory, and a sync may load it before its commit. */
+  private static void noteRemovals(Leadership leadership, List<Long> directories) {
+    directories.forEach(leadership.markers()::lostEntry);
+    if (directories.isEmpty() || leadership.isClosed()) {
+      return;
+    }
+    try (AppliedView view = leadership.view()) {
+      directories.stream()
+          .filter(id -> view.leaseCount() > 0 && !ImpliedDirectories.holdsFile(view, id))
+          .forEach(leadership.markers()::foundEmpty);
+    }
   }
 
   private static List<String> written(CallRequest request) {

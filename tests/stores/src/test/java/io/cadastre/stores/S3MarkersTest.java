@@ -237,6 +237,19 @@ class S3MarkersTest extends AbstractMountedBucketTest {
     assertThat(keys()).containsExactly("d/f", "other");
   }
 
+  @Test
+  void aCommitDeletesTheMarkerThatADeleteHasWrittenDuringItsUpload() {
+    start("d/old", "other");
+    client.createFile("/m/d/f", UPLOAD);
+    client.delete("/m/d/old", DeleteOptions.DEFAULT);
+    write("d/f", "d/f");
+    client.loadMetadata("/m", SYNC, progress -> {});
+
+    client.completeFile("/m/d/f", CompleteOptions.DEFAULT.withOverwrite(true));
+
+    assertThat(keys()).containsExactly("d/f", "other");
+  }
+
   /** Another mount stands for another cluster: neither sees the intents of the other. */
   @ParameterizedTest
   @ValueSource(strings = {"delete", "delete a tree", "rename"})

@@ -82,19 +82,6 @@ def test_a_job_sends_its_data_requests_and_the_balance_is_right(fs: CadastreFile
     assert saved - cost == pytest.approx(bare - len(sent) - (cost - by_client), rel=0.1, abs=5)
 
 
-def test_a_file_in_a_directory_that_was_just_created_costs_one_lookup(fs: CadastreFileSystem, bucket: Place,
-                                                                      options: dict[str, Any]) -> None:
-    fs.mkdir(bucket.path + "/table")
-    before = balance_of_bucket(options)
-
-    for number in range(8):
-        with fs.open(f"{bucket.path}/table/{number}", "wb") as file:
-            file.write(b"x")
-
-    after = balance_of_bucket(options)
-    assert (after["cost"] - after["open"]) - (before["cost"] - before["open"]) <= 8 + 5
-
-
 def test_the_pages_of_a_large_directory_are_credited_once() -> None:
     savings = Savings()
     for children in (1000, 20_000, 20_000):

@@ -265,13 +265,3 @@ def test_an_inventory_is_of_one_state_or_fails(serve: Serve, end: bytes, mount: 
     server = serve(OK + b'{"mounts":[]}', OK + b'{"path":"/t/a","modifiedMillis":1}\n' + end, OK + b'{"mounts":[%b]}' % mount)
     with pytest.raises(NoAnswer, match=message):
         CadastreFileSystem(server.address, timeout=0).inventory("/t").read_all()
-
-
-def test_an_upload_offers_its_newest_field_to_an_earlier_master_only_once(serve: Serve) -> None:
-    server = serve(error(400, "INVALID_ARGUMENT", retry="never", outcome="failed"), OK + b'{"id":0}')
-    namespace = CadastreFileSystem(server.address)._namespace
-
-    assert [namespace.begin_upload(path) for path in ("/t/a", "/t/b")] == [{"id": 0}] * 2
-
-    lengths = [int(change["Content-Length"]) for change in server.changes]
-    assert len(lengths) == 3 and lengths[0] > lengths[1] == lengths[2]

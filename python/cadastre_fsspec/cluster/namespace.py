@@ -63,7 +63,6 @@ class Namespace:
         masters.extra_headers = self.savings.report
         self._interval = {"sync-interval": sync_interval} if sync_interval else {}
         self.always_syncs = bool(re.fullmatch(r"0+ *[a-z]*", sync_interval.strip()))
-        self._trusts_new_parents = not self.always_syncs
         # These are headers because masters of earlier releases refuse fields that they do not know.
         self._read_headers = {"Cadastre-Sync-Tables": "true"} if sync_tables else {}
         self._list_headers = self._read_headers | {"Accept": ACCEPT} | ({"Accept-Encoding": "gzip"} if list_gzip else {})
@@ -222,18 +221,6 @@ class Namespace:
             while not self.lookup(directory, fresh=True):
                 directory = posixpath.dirname(directory)
             return self.change(route, path=path, parents=True, **body)
-
-    def begin_upload(self, path: str, **body: Any) -> Entry:
-        """Like s3fs, it need not check the name first, so it saves that lookup in a directory that was just created."""
-        if self._trusts_new_parents:
-            try:
-                return self.create("create", path, overwrite=True, trustNewParent=True, **body)
-            except OSError as error:
-                if code_of(error) != "INVALID_ARGUMENT":  # Masters before 0.5.0 do not know the field.
-                    raise
-        created = self.create("create", path, overwrite=True, **body)
-        self._trusts_new_parents = False
-        return created
 
     def delete(self, path: str, recursive: bool) -> None:
         """The cluster refuses to delete files that it has not loaded. A count loads the directories that were never listed."""

@@ -238,9 +238,8 @@ class Writer:
         replaced = _as_original(self._namespace.refresh(path, access="w"))
         return self._create(temporary_beside(path), path, exclusive, original or replaced)
 
-    def _create(self, path: str, destination: str, exclusive: bool, original: Optional[Entry], overwrite: bool = False) -> Draft:
-        mode = _initial_mode(original)
-        created = self._namespace.begin_upload(path, **mode) if overwrite else self._namespace.create("create", path, **mode)
+    def _create(self, path: str, destination: str, exclusive: bool, original: Optional[Entry], **more: Any) -> Draft:
+        created = self._namespace.create("create", path, **_initial_mode(original), **more)
         draft = Draft(self._namespace, path, created, destination, exclusive, original)
         if not draft.uri:
             draft.withdraw()

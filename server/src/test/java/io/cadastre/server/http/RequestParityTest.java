@@ -81,8 +81,6 @@ class RequestParityTest {
           List.of("CallRequest.cluster_id"),
           "the client applies no umask, so its mode is the unmasked one",
           List.of("CreateDirectory.unmasked_mode", "CreateFile.unmasked_mode"),
-          "only the Python client replaces a driver that does not check the name of an upload",
-          List.of("CreateFile.trust_new_parent"),
           "only a master that forwards a call sets it",
           List.of("Caller.origin", "CheckMount.follower"),
           "only a master sets them, for a webhook and for a feed's own sync",

@@ -13,9 +13,6 @@ import io.cadastre.client.FileOptions;
 import io.cadastre.client.LoadOptions;
 import io.cadastre.client.ReadOptions;
 import io.cadastre.core.error.ErrorCode;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -101,47 +98,6 @@ class S3MarkersTest extends AbstractMountedBucketTest {
             "GET t/day=1/hour=1/f",
             "DELETE t/day=1/hour=1/");
     assertThat(keys()).containsExactly("t/day=1/hour=1/f", "t/first/f", "t/other");
-  }
-
-  @Test
-  void anUploadThatTrustsItsNewParentIsLookedUpOnlyAfterwards() {
-    master.withHttp();
-    start("old/f");
-    client.createDirectory("/m/new");
-    recordRequests();
-
-    beginTrusting("new/f");
-    assertThat(requests).isEmpty();
-    beginTrusting("old/g");
-    assertThat(requests).containsExactly("GET old/g");
-  }
-
-  @Test
-  void anUploadBesideAnotherProgramsDirectoryFailsAtItsStartOrItsCommit() {
-    master.withHttp();
-    start("other");
-    client.createDirectory("/m/new");
-    write("new/g/part", "another program's");
-    beginTrusting("new/g");
-    write("new/f/part", "another program's");
-
-    assertThat(failure(() -> client.createFile("/m/new/f", UPLOAD)).code())
-        .isIn(ErrorCode.ALREADY_EXISTS, ErrorCode.NOT_A_FILE);
-    assertThat(failure(() -> commit("new/g")).code()).isEqualTo(ErrorCode.NOT_A_FILE);
-    assertThat(keys()).contains("new/f/part", "new/g/part");
-  }
-
-  private void beginTrusting(String key) {
-    String body = "{\"path\":\"/m/" + key + "\",\"overwrite\":true,\"trustNewParent\":true}";
-    HttpRequest request =
-        HttpRequest.newBuilder(master.httpAddress().resolve("/v1/create"))
-            .header("Cadastre-User", "admin")
-            .header("Content-Type", "application/json")
-            .POST(HttpRequest.BodyPublishers.ofString(body))
-            .build();
-    HttpResponse<String> response =
-        HttpClient.newHttpClient().sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
-    assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
   }
 
   /** The upload's own lookup finds the object, and only then is it loaded. */

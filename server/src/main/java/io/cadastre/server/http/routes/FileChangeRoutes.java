@@ -98,13 +98,7 @@ final class FileChangeRoutes {
                 "In an object store: checks permissions and creates parents, but creates no"
                     + " entry (`id` is 0) and keeps an existing file. In other stores: an existing"
                     + " file gives 403 instead of 409 if the caller may not write it.",
-                CreateFile.Builder::setOverwrite)
-            .flag(
-                "trustNewParent",
-                "With `overwrite`, in an S3 bucket: skips the lookup of the name if the cluster has"
-                    + " created its directory in the last 10 seconds. If another program has since"
-                    + " created a directory of this name, the completion fails instead.",
-                CreateFile.Builder::setTrustNewParent);
+                CreateFile.Builder::setOverwrite);
     return Route.post(
             "/v1/create",
             "Creates an incomplete file, like `fs create`. On a mount, write the bytes to"

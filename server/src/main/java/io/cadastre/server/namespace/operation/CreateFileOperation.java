@@ -40,7 +40,6 @@ public final class CreateFileOperation implements Operation {
   private final boolean parents;
   private final boolean complete;
   private final boolean overwrite;
-  private final boolean trustsNewParent;
   private final RequestedMode mode;
   private final List<Xattr> xattrs;
   private final PathResolver resolver;
@@ -62,7 +61,6 @@ public final class CreateFileOperation implements Operation {
     this.resolver = resolver;
     this.stores = stores;
     this.overwrite = request.getOverwrite();
-    this.trustsNewParent = request.getTrustNewParent();
     if (overwrite && (complete || !xattrs.isEmpty())) {
       throw MetadataException.invalid("overwrite", "cannot be combined with complete or xattrs");
     }
@@ -166,10 +164,6 @@ public final class CreateFileOperation implements Operation {
       DeleteOperation.checkMayRemove(context, path, file.parent(), file.body());
     }
     ParentDirectories.Made made = ParentDirectories.make(context, file, parents);
-    boolean mayReplace = mayReplaceUnknown(mount.mount(), file, context.caller());
-    // An unknown object would inherit the owner of its directory.
-    boolean ownsParent =
-        file.parentExists() && Permissions.owns(context.caller(), file.parent().access());
     return new Plan.ThroughStore(
         stores.prepareUpload(
             context,
@@ -177,7 +171,6 @@ public final class CreateFileOperation implements Operation {
             file,
             made.records(),
             WriteLeases.begin(context.view(), file, context.caller(), mode.mode()),
-            !syncPostponed || mayReplace,
-            trustsNewParent && (mayReplace || ownsParent)));
+            !syncPostponed || mayReplaceUnknown(mount.mount(), file, context.caller())));
   }
 }

@@ -50,7 +50,6 @@ public interface StoreAccess {
    * Makes the missing directories above a file that is about to be uploaded, and no entry for it.
    *
    * @param mayReplaceUnknown whether the store may have an object there that the namespace lacks
-   * @param trustsNewParent whether the name needs no lookup in a directory that was just created
    */
   StoreChange prepareUpload(
       PlanContext context,
@@ -58,8 +57,7 @@ public interface StoreAccess {
       Resolution file,
       List<JournalRecord> parents,
       List<JournalRecord> lease,
-      boolean mayReplaceUnknown,
-      boolean trustsNewParent);
+      boolean mayReplaceUnknown);
 
   /** Whether the store handles many files with few requests. */
   boolean supportsBatches(MountResolution mount);

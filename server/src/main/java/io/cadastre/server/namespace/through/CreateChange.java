@@ -68,7 +68,6 @@ final class CreateChange implements StoreWrite {
   private final MissingMarkers markers;
   private final Optional<NewDirectories> implied;
   private final long targetId;
-  private boolean trustsNewParent;
 
   /**
    * @param target empty for an upload that may replace a file, and gets no entry yet
@@ -123,12 +122,6 @@ final class CreateChange implements StoreWrite {
             directories.isEmpty() ? List.of() : List.of(resolution));
     records = new ArrayList<>(parents);
     records.addAll(own);
-  }
-
-  /** Skips the lookup of a file's name if the cluster has just created its directory. */
-  CreateChange trustingNewParent(boolean trusts) {
-    trustsNewParent = trusts;
-    return this;
   }
 
   /** A file needs only lookups if its parents exist or need no markers. */
@@ -264,10 +257,6 @@ final class CreateChange implements StoreWrite {
 
   /** Returns the object that the upload replaces, if the namespace lacks it. */
   private List<Discovery> checkNothingInTheWay(FencedStore store) {
-    long parentId = above.get(above.size() - 1).id();
-    if (trustsNewParent && store.call().leadership().created().isNew(parentId, System.nanoTime())) {
-      return List.of();
-    }
     StoreLookup there = store.status(mount.relativePath());
     if (there instanceof StoreLookup.Present present
         && !(mayReplace && present.status().isFile())) {
@@ -279,7 +268,7 @@ final class CreateChange implements StoreWrite {
     if (known || there instanceof StoreLookup.Absent) {
       return List.of();
     }
-    return List.of(Discovery.unlistedEntry(parentId, path.name()));
+    return List.of(Discovery.unlistedEntry(above.get(above.size() - 1).id(), path.name()));
   }
 
   /** Removes what was made, deepest first; what cannot be removed is left for the settler. */

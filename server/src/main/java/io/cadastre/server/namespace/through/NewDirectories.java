@@ -115,7 +115,6 @@ final class NewDirectories {
    *     store
    */
   List<Discovery> check(FencedStore store, boolean withParents, List<JournalRecord> records) {
-    long checkedNanos = System.nanoTime();
     List<Discovery> lost = new ArrayList<>();
     try {
       // The upload that has added a parent has also checked it.
@@ -147,7 +146,7 @@ final class NewDirectories {
         .forEach(
             id -> {
               store.markers().set(id, KnownMarkers.State.NONE);
-              store.call().leadership().created().add(id, checkedNanos);
+              store.call().leadership().created().add(id);
             });
     return lost;
   }

@@ -107,8 +107,7 @@ public final class StoreChangePlanner implements StoreAccess {
       Resolution file,
       List<JournalRecord> parents,
       List<JournalRecord> lease,
-      boolean mayReplaceUnknown,
-      boolean trustsNewParent) {
+      boolean mayReplaceUnknown) {
     return new CreateChange(
             mounted,
             mount,
@@ -121,7 +120,6 @@ public final class StoreChangePlanner implements StoreAccess {
             mayReplaceUnknown || file.exists(),
             ownersDenied,
             context)
-        .trustingNewParent(trustsNewParent)
         .orRead();
   }
 

@@ -12,10 +12,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.platform.launcher.EngineFilter;
 import org.junit.platform.launcher.Launcher;
 import org.junit.platform.launcher.LauncherSession;
+import org.junit.platform.launcher.MethodFilter;
 import org.junit.platform.launcher.TestPlan;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
@@ -27,10 +29,10 @@ import org.junit.platform.reporting.legacy.xml.LegacyXmlReportGeneratingListener
  * Runs the test classes of one module for {@code scripts/test}, which starts several workers for a
  * large module. Unlike Surefire, a worker does not wait for the tests of other modules.
  *
- * <p>The queue is a directory whose file {@code classes} has one class on each line. A worker
- * claims a class by creating a directory of that name. When the class has ended, the worker writes
- * the numbers of passed, failed and skipped tests into the file {@code result} there, and any
- * errors into {@code failures}.
+ * <p>The queue is a directory whose file {@code classes} has one class on each line, or {@code
+ * CLASS#METHOD} for the tests of that name. A worker claims a class by creating a directory of that
+ * name. When the class has ended, the worker writes the numbers of passed, failed and skipped tests
+ * into the file {@code result} there, and any errors into {@code failures}.
  */
 public final class QueueWorker {
   private final Path queue;
@@ -85,8 +87,12 @@ public final class QueueWorker {
   }
 
   private String run(Launcher launcher, String name) throws IOException {
+    String[] parts = name.split("#", 2);
     LauncherDiscoveryRequestBuilder request =
-        LauncherDiscoveryRequestBuilder.request().selectors(selectClass(name));
+        LauncherDiscoveryRequestBuilder.request().selectors(selectClass(parts[0]));
+    if (parts.length > 1) {
+      request.filters(MethodFilter.includeMethodNamePatterns(".*#" + Pattern.quote(parts[1])));
+    }
     if (Tool.HIDDEN) {
       // ArchUnit's engine knows no conditions, so it would repeat its rules.
       request.filters(EngineFilter.includeEngines("junit-jupiter"));

@@ -10,6 +10,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -53,7 +54,11 @@ class QueueWorkerTest {
   }
 
   private String drain(Class<?>... classes) throws IOException {
-    Files.write(queue.resolve("classes"), Stream.of(classes).map(Class::getName).toList());
+    return drain(Stream.of(classes).map(Class::getName).toList());
+  }
+
+  private String drain(List<String> lines) throws IOException {
+    Files.write(queue.resolve("classes"), lines);
     ByteArrayOutputStream console = new ByteArrayOutputStream();
     new QueueWorker(queue, reports, new PrintStream(console, true, StandardCharsets.UTF_8)).drain();
     return console.toString(StandardCharsets.UTF_8);
@@ -71,6 +76,15 @@ class QueueWorkerTest {
     assertThat(result(Mixed.class)).hasContent("1 1 1");
     assertThat(result(BrokenTearDown.class)).hasContent("1 1 0");
     assertThat(reports.toFile().list()).hasSize(2);
+  }
+
+  @Test
+  void runsOnlyTheNamedMethod() throws IOException {
+    String line = Mixed.class.getName() + "#passes";
+
+    drain(List.of(line));
+
+    assertThat(queue.resolve(line).resolve("result")).hasContent("1 0 0");
   }
 
   @Test

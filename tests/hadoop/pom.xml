@@ -42,5 +42,30 @@
     </dependency>
     <!-- For DistCp. The client jars have only a shaded copy. -->
     <dependency><groupId>commons-cli</groupId><artifactId>commons-cli</artifactId><version>${commons-cli.version}</version><scope>test</scope></dependency>
+    <!-- For HadoopSuitesTest: a bucket in memory, and s3a with the few modules of the SDK that it needs. -->
+    <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-ufs-s3</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-ufs-s3</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency>
+      <groupId>org.apache.hadoop</groupId>
+      <artifactId>hadoop-aws</artifactId>
+      <version>${hadoop.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>bundle</artifactId></exclusion>
+        <exclusion><groupId>org.wildfly.openssl</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>s3-transfer-manager</artifactId>
+      <scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>apache-client</artifactId><scope>test</scope></dependency>
+    <!-- s3a and Hadoop's tests expect these from hadoop-common. -->
+    <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId><version>2.22.0</version><scope>test</scope></dependency>
+    <dependency><groupId>org.apache.commons</groupId><artifactId>commons-lang3</artifactId><version>3.18.0</version><scope>test</scope></dependency>
+    <dependency><groupId>org.apache.hadoop.thirdparty</groupId><artifactId>hadoop-shaded-guava</artifactId><version>1.5.0</version><scope>test</scope></dependency>
+    <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-util</artifactId><version>9.4.58.v20250814</version><scope>test</scope></dependency>
   </dependencies>
 </project>

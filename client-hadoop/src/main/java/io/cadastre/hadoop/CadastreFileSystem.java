@@ -55,6 +55,7 @@ import org.apache.hadoop.fs.Options;
 import org.apache.hadoop.fs.ParentNotDirectoryException;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.PathFilter;
+import org.apache.hadoop.fs.PathIsNotEmptyDirectoryException;
 import org.apache.hadoop.fs.RemoteIterator;
 import org.apache.hadoop.fs.impl.OpenFileParameters;
 import org.apache.hadoop.fs.permission.AclEntry;
@@ -530,6 +531,9 @@ public final class CadastreFileSystem extends FileSystem {
 
   @Override
   public boolean delete(Path path, boolean recursive) throws IOException {
+    if (makeQualified(path).isRoot()) {
+      return refuseToDeleteRoot(path, recursive);
+    }
     try {
       Copies.guardDelete(routineCheck, side, qualified(path));
       cluster.savings().ofDelete(makeQualified(path).toUri().getPath());
@@ -540,6 +544,14 @@ public final class CadastreFileSystem extends FileSystem {
     } catch (FileNotFoundException e) {
       return false;
     }
+  }
+
+  /** As HDFS does, deletes nothing and returns false. */
+  private boolean refuseToDeleteRoot(Path path, boolean recursive) throws IOException {
+    if (!recursive && listStatus(path).length > 0) {
+      throw new PathIsNotEmptyDirectoryException("/");
+    }
+    return false;
   }
 
   private Map<String, Object> delete(String path, boolean recursive) throws IOException {
@@ -578,7 +590,9 @@ public final class CadastreFileSystem extends FileSystem {
     String from = name(source);
     String to = name(destination);
     String base = from.substring(from.lastIndexOf('/'));
-    if (to.equals("/")) {
+    if (from.equals("/")) {
+      return false;
+    } else if (to.equals("/")) {
       return moveInto(from, base);
     } else if (to.startsWith(from + "/")) {
       return false;
@@ -639,6 +653,11 @@ public final class CadastreFileSystem extends FileSystem {
   @Deprecated
   protected void rename(Path source, Path destination, Options.Rename... options)
       throws IOException {
+    if (name(source).equals(name(destination))) {
+      Entry same = find(source, cluster::status);
+      throw new FileAlreadyExistsException(
+          "The source and the destination are both " + same.path());
+    }
     boolean overwrite = Arrays.asList(options).contains(Options.Rename.OVERWRITE);
     rename(name(source), name(destination), overwrite);
   }

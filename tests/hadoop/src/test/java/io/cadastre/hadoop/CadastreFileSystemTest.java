@@ -23,6 +23,7 @@ import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.FsShell;
 import org.apache.hadoop.fs.LocatedFileStatus;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.PathIsNotEmptyDirectoryException;
 import org.apache.hadoop.fs.RemoteIterator;
 import org.apache.hadoop.util.ToolRunner;
 import org.junit.jupiter.api.Tag;
@@ -212,6 +213,16 @@ class CadastreFileSystemTest {
     context.rename(one, two);
     assertThat(context.getFileStatus(two).getLen()).isEqualTo(1);
     assertThatThrownBy(() -> context.rename(one, two)).hasMessageContaining("/data/context/one");
+  }
+
+  @Test
+  void aDeleteOfTheRootKeepsEverything() throws IOException {
+    Path root = new Path("/");
+
+    assertThat(files().delete(root, true)).isFalse();
+    assertThatThrownBy(() -> files().delete(root, false))
+        .isInstanceOf(PathIsNotEmptyDirectoryException.class);
+    assertThat(files().exists(new Path("/data"))).isTrue();
   }
 
   @Test

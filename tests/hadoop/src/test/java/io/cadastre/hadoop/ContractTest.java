@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Hadoop's own tests of what a file system must do. What it cannot do stands in {@code
- * contract-cadastre.xml}. Those for a root with files of its own are left out: files are on mounts.
+ * Hadoop's own tests of what a file system must do. {@code contract-cadastre.xml} says what it
+ * cannot do. {@code HadoopSuitesTest} runs the other suites.
  */
 @ExtendWith(HadoopMaster.class)
 class ContractTest {

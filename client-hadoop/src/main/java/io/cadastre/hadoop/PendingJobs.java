@@ -119,11 +119,12 @@ public final class PendingJobs extends Configured implements Tool {
     return names.isEmpty() ? status : FAILED;
   }
 
-  /** A job that fails, such as another user's, does not stop the others. */
+  /** A job that fails does not stop the others. */
   private int abort(Job job) {
     String name = job.directory().name();
     try {
-      out.println(name + ": aborted uploads: " + job.abort());
+      job.checkEndpoint();
+      out.println(name + ": aborted; it had started " + job.abort() + " uploads");
       if (job.directory().state() == State.COMMITTING) {
         out.println(
             name

@@ -35,7 +35,9 @@ public final class AttemptFileSystem extends FileSystem {
         .orElseThrow(
             () ->
                 new FileNotFoundException(
-                    path + " is not in the work directory of a task that runs in this process"));
+                    path
+                        + " is not in the work directory of a task that runs in this process."
+                        + " With Cadastre's committer, use a relative path or a whole URL"));
   }
 
   /** The path relative to the work directory. */

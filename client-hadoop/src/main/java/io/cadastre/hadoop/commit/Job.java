@@ -12,7 +12,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.Collectors;
@@ -91,9 +90,8 @@ public final class Job {
       JobDirectory directory,
       Entry status)
       throws IOException {
-    String store = JobDirectory.storeOf(status);
-    if (!Stores.isS3(store)) {
-      throw new IOException(status.path() + " was not written by the committer: it names " + store);
+    if (!JobDirectory.isJob(status)) {
+      throw new IOException(status.path() + " was not written by the committer");
     }
     return new Job(
         cluster,
@@ -101,18 +99,22 @@ public final class Job {
         configuration,
         directory,
         JobDirectory.outputOf(status),
-        Stores.path(store));
+        Stores.path(JobDirectory.storeOf(status)));
   }
 
-  /** The jobs that are running, or that have died without an abort. */
+  /** The caller's jobs that are running, or have died without an abort; all for a superuser. */
   public static List<Job> unfinished(Cluster cluster, Stores stores, Configuration configuration)
       throws IOException {
     List<Job> jobs = new ArrayList<>();
     for (JobDirectory directory :
         JobDirectory.all(cluster, Settings.committerDirectory(configuration))) {
-      Optional<Entry> status = directory.status().filter(entry -> !entry.xattrs().isEmpty());
-      if (status.isPresent()) {
-        jobs.add(begun(cluster, stores, configuration, directory, status.get()));
+      Optional<Entry> status = directory.status();
+      if (status.isPresent() && JobDirectory.isJob(status.get()) && directory.isReadable()) {
+        try {
+          jobs.add(begun(cluster, stores, configuration, directory, status.get()));
+        } catch (IllegalArgumentException e) {
+          LOG.warning(status.get().path() + " was not written by the committer: " + e.getMessage());
+        }
       }
     }
     return jobs;
@@ -153,7 +155,7 @@ public final class Job {
               + root
               + " is in a mount; choose a path outside all mounts");
     }
-    directory.create(output, place.toString());
+    directory.create(output, place.toString(), uploader().endpoint());
   }
 
   /** Spark gives the attempts of one task different job ids, so a name leaves that part out. */
@@ -227,7 +229,23 @@ public final class Job {
     }
   }
 
-  /** Aborts the open uploads, and returns their number. Files that a commit has published stay. */
+  /**
+   * Refuses another endpoint than the job's own. Its bucket of the same name would confirm each
+   * abort, and the uploads would stay without a record.
+   */
+  public void checkEndpoint() throws IOException {
+    Optional<Entry> status = status();
+    String used = status.isPresent() ? JobDirectory.endpointOf(status.get()) : null;
+    if (used != null && !used.equals(uploader().endpoint())) {
+      throw new IOException("The job has used another endpoint; add -D fs.s3a.endpoint=" + used);
+    }
+  }
+
+  /**
+   * Aborts the open uploads. Files that a commit has published stay.
+   *
+   * @return the number of uploads that the job has started
+   */
   public int abort() throws IOException {
     JobDirectory running = directory.in(State.RUNNING);
     Optional<JobDirectory> stopped = running.moveTo(State.ABORTING);
@@ -255,9 +273,8 @@ public final class Job {
 
   private static int abortUploads(JobDirectory job, Uploader uploader, Set<String> published)
       throws IOException {
-    AtomicInteger aborted = new AtomicInteger();
-    Parallel.each(
-        job.uploadsExcept(published), upload -> aborted.addAndGet(uploader.abort(upload) ? 1 : 0));
-    return aborted.get();
+    List<Upload> uploads = job.uploadsExcept(published);
+    Parallel.each(uploads, uploader::abort);
+    return uploads.size();
   }
 }

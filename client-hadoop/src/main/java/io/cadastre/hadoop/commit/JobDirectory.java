@@ -5,9 +5,11 @@ import io.cadastre.hadoop.http.Refusal;
 import io.cadastre.hadoop.namespace.Cluster;
 import io.cadastre.hadoop.namespace.Entry;
 import io.cadastre.hadoop.namespace.ListedEntry;
+import io.cadastre.hadoop.store.Stores;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.HashMap;
@@ -17,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.permission.FsAction;
 
 /**
  * The state of one job, as a directory outside all mounts. Its files are empty, and have their data
@@ -38,6 +41,7 @@ public final class JobDirectory {
 
   private static final String OUTPUT = "user.output";
   private static final String STORE = "user.store";
+  private static final String ENDPOINT = "user.endpoint";
   private static final String DATA = "user.data";
   private static final String ATTEMPT = "user.attempt";
   private static final String CHUNKS = "user.chunks";
@@ -142,6 +146,30 @@ public final class JobDirectory {
     return text(job, STORE);
   }
 
+  /** The endpoint that has the job's uploads. */
+  static String endpointOf(Entry job) throws IOException {
+    return text(job, ENDPOINT);
+  }
+
+  /** Whether the caller may read the job's state, as its user or as a superuser. */
+  boolean isReadable() throws IOException {
+    try {
+      cluster.access(path(), FsAction.READ_EXECUTE);
+      return true;
+    } catch (Refusal e) {
+      if (e.is("PERMISSION_DENIED") || e.is("NOT_FOUND")) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  /** Whether an entry of the committer's directory is a job. Every user can create others there. */
+  static boolean isJob(Entry entry) throws IOException {
+    return entry.xattrs().keySet().containsAll(Arrays.asList(OUTPUT, STORE, ENDPOINT))
+        && Stores.isS3(storeOf(entry));
+  }
+
   private static String text(Entry entry, String xattr) throws IOException {
     String value = entry.xattrs().get(xattr);
     if (value == null) {
@@ -150,10 +178,11 @@ public final class JobDirectory {
     return new String(Base64.getDecoder().decode(value), StandardCharsets.UTF_8);
   }
 
-  void create(String output, String storeUri) throws IOException {
+  void create(String output, String storeUri, String endpoint) throws IOException {
     Map<String, String> xattrs = new HashMap<>();
     xattrs.put(OUTPUT, output);
     xattrs.put(STORE, storeUri);
+    xattrs.put(ENDPOINT, endpoint);
     try {
       if (!find(cluster, root).isPresent()) {
         cluster.change("mkdir", "path", root, "parents", true, "mode", "1777");

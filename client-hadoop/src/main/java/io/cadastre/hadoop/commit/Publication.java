@@ -9,6 +9,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.hadoop.fs.permission.FsCreateModes;
 import org.apache.hadoop.fs.permission.FsPermission;
@@ -49,6 +52,9 @@ final class Publication {
 
   void publish(Manifest job) throws IOException {
     List<List<Upload>> batches = batches(job.uploads);
+    if (umask.toShort() != BATCH_UMASK) {
+      createParents(job);
+    }
     for (List<Upload> batch : batches) {
       begin(batch);
     }
@@ -56,10 +62,29 @@ final class Publication {
       Parallel.each(batch, uploader::complete);
       record(batch);
     }
+    mkdirs(job.directories);
+  }
+
+  /** The cluster would give the missing parents of an entry its own default mode. */
+  private void createParents(Manifest job) throws IOException {
+    List<String> names = new ArrayList<>(job.directories);
+    job.uploads.forEach(upload -> names.add(upload.name));
+    Map<Integer, Set<String>> byDepth = new TreeMap<>();
+    for (String name : names) {
+      int depth = 0;
+      for (int end = name.indexOf('/'); end >= 0; end = name.indexOf('/', end + 1)) {
+        byDepth.computeIfAbsent(depth++, none -> new TreeSet<>()).add(name.substring(0, end));
+      }
+    }
+    for (Set<String> level : byDepth.values()) {
+      mkdirs(new ArrayList<>(level));
+    }
+  }
+
+  private void mkdirs(List<String> names) throws IOException {
     FsPermission mode = FsCreateModes.applyUMask(FsPermission.getDirDefault(), umask);
     Parallel.each(
-        job.directories,
-        name -> cluster.create("mkdir", mode, "path", output + "/" + name, "parents", true));
+        names, name -> cluster.create("mkdir", mode, "path", output + "/" + name, "parents", true));
   }
 
   /** Sorts the files, so that those of a batch share their lookups. */

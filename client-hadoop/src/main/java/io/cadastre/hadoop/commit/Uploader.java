@@ -53,6 +53,11 @@ final class Uploader {
         && inner.getConf().getBoolean("fs.s3a.multipart.uploads.enabled", true);
   }
 
+  /** The engine's setting for this bucket; empty for AWS. */
+  String endpoint() {
+    return store.getConf().getTrimmed("fs.s3a.endpoint", "").replaceAll("/+$", "");
+  }
+
   Path placeOf(String name) {
     return Stores.below(directory, name);
   }
@@ -119,13 +124,12 @@ final class Uploader {
     }
   }
 
-  /** Returns whether the upload was still open. It never deletes a published object. */
-  boolean abort(Upload upload) throws IOException {
+  /** Never deletes a published object. */
+  void abort(Upload upload) throws IOException {
     try {
       FutureIO.awaitFuture(uploads.abort(handleOf(upload), placeOf(upload.name)));
-      return true;
     } catch (FileNotFoundException e) {
-      return false;
+      // The upload has ended. MinIO reports success in that case.
     }
   }
 }

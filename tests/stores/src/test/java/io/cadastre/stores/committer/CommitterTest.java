@@ -9,12 +9,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import io.cadastre.client.AttributeChanges;
+import io.cadastre.client.DeleteOptions;
 import io.cadastre.client.DirectoryOptions;
 import io.cadastre.client.MountOptions;
+import io.cadastre.hadoop.PendingJobs;
 import io.cadastre.ufs.s3.BucketOperation;
+import io.cadastre.ufs.s3.MemoryBucket;
 import io.cadastre.ufs.s3.MemoryBucket.Answer;
 import io.cadastre.ufs.s3.MemoryBucket.Request;
+import io.cadastre.ufs.s3.MemoryS3;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -150,6 +155,60 @@ class CommitterTest {
           assertThat(lake.stored(table)).isEqualTo(expected());
           assertThat(results.values()).containsOnly(results.get(table));
         });
+  }
+
+  @Test
+  void newPartitionsGetTheModeOfTheUmask() throws Exception {
+    lake.asEngine(
+        () -> {
+          newTableWithOldFile();
+          Driver job = new Driver(with(FsPermission.UMASK_LABEL, "077"), "/m/" + table);
+          job.task(0, 0).write(Map.of("day=0/a", "a", "day=1/hour=1/a", "a")).commit();
+          job.commit();
+        });
+
+    assertThat(List.of("day=0", "day=1", "day=1/hour=1"))
+        .map(name -> lake.client().getStatus("/m/" + table + "/" + name).value().getMode())
+        .containsExactly(0755, 0700, 0700);
+    assertThat(lake.stored(table).keySet()).noneMatch(key -> key.endsWith("/"));
+  }
+
+  @Test
+  void theCommandSkipsStrayEntriesAndTheJobsOfOtherUsers() throws Exception {
+    lake.client().createDirectory("/.commits/notes", DirectoryOptions.DEFAULT);
+    lake.client()
+        .setAttributes("/.commits/notes", AttributeChanges.NONE.xattr("user.a", ByteString.EMPTY));
+    lake.asEngine(() -> driver().task(0, 0).write(FIRST).commit());
+    UserGroupInformation other = UserGroupInformation.createRemoteUser("other");
+
+    Lake.as(
+        other,
+        () -> {
+          assertThat(lake.pendingJobs("list")).startsWith("0").doesNotContain(table);
+          assertThat(lake.pendingJobs("abort", "--idle", "0s")).isEqualTo("0\n");
+        });
+    lake.asEngine(() -> assertThat(lake.pendingJobs("abort", "--idle", "0s")).startsWith("0"));
+
+    FileSystem.closeAllForUGI(other);
+    lake.client().delete("/.commits/notes", DeleteOptions.DEFAULT);
+  }
+
+  /** Another server can have a bucket of the same name, and confirm the abort of any upload. */
+  @Test
+  void theCommandKeepsAJobThatHasUsedAnotherEndpoint() throws Exception {
+    lake.asEngine(() -> driver().task(0, 0).write(FIRST).commit());
+    UserGroupInformation admin = UserGroupInformation.createRemoteUser("admin");
+
+    try (MemoryS3 other = new MemoryS3(new MemoryBucket())) {
+      PendingJobs command = new PendingJobs();
+      command.setConf(with("fs.s3a.endpoint", other.endpoint().toString()));
+      Lake.as(
+          admin,
+          () -> assertThat(command.run(new String[] {"abort", "--idle", "0s"})).isEqualTo(1));
+      FileSystem.closeAllForUGI(admin);
+    }
+
+    lake.asEngine(() -> assertThat(lake.pendingJobs("abort", "--idle", "0s")).startsWith("0"));
   }
 
   @Test
@@ -525,7 +584,7 @@ class CommitterTest {
           assertThat(lake.pendingJobs("abort", "--idle")).startsWith("2");
 
           assertThat(lake.pendingJobs("abort", row[0]))
-              .isEqualTo("0\n" + row[0] + ": aborted uploads: 2\n");
+              .isEqualTo("0\n" + row[0] + ": aborted; it had started 2 uploads\n");
 
           assertThatThrownBy(job::commit).hasMessageContaining("was aborted");
           assertThat(lake.stored(table)).isEmpty();

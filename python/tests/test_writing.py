@@ -150,6 +150,37 @@ def test_a_private_object_stays_private_when_it_is_replaced(fs: CadastreFileSyst
 
 
 @pytest.mark.s3
+def test_a_slow_upload_hides_no_directory(fs: CadastreFileSystem, bucket: Place, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("cadastre_fsspec.files.writing._RESERVED_SECONDS", 0)
+    with pytest.raises(IsADirectoryError), fs.open(bucket.path + "/a", "wb") as file:
+        file.write(b"late")
+        bucket.store.pipe_file(bucket.store_path + "/a/part", b"part")
+    assert files_in(fs, bucket) == {"a/part": "part"}
+
+
+@pytest.mark.s3
+def test_a_private_file_that_moves_onto_an_object_never_has_its_mode(
+        fs: CadastreFileSystem, local: Place, bucket: Place, monkeypatch: pytest.MonkeyPatch) -> None:
+    fill(fs, local, "secret")
+    fill(fs, bucket, "public")
+    source, target = local.path + "/secret", bucket.path + "/public"
+    fs._namespace.change("attributes", path=source, mode="0600")
+    change = fs._namespace.change
+
+    def interrupted(route: str, **body: Any) -> Any:
+        if route == "complete":
+            raise KeyboardInterrupt
+        return change(route, **body)
+
+    with monkeypatch.context() as patch, pytest.raises(KeyboardInterrupt):
+        patch.setattr(fs._namespace, "change", interrupted)
+        fs.mv(source, target)
+    assert files_in(fs, bucket) == {"public": "public"}
+    fs.mv(source, target)
+    assert (files_in(fs, bucket), fs.info(target)["mode"]) == ({"public": "secret"}, "0600")
+
+
+@pytest.mark.s3
 def test_a_multipart_upload_is_published_or_aborted(fs: CadastreFileSystem, bucket: Place, s3_calls: S3Calls) -> None:
     name = bucket.path + "/a"
     fs.pipe_file(name, bytes(PART + 1), block_size=PART)

@@ -168,10 +168,14 @@ def inherit_in_cluster(namespace: Namespace, path: str, original: Entry, filling
             namespace.change("attributes", path=path, owner=original["owner"])
 
 
+def is_public(entry: Entry) -> bool:
+    """Whether every user may read it."""
+    return bool(Permissions.of_entry(entry).mode_for(Permissions(0, -1, {})) & stat.S_IROTH)
+
+
 def make_private(namespace: Namespace, path: str, original: Entry) -> None:
     """For a store whose driver cannot create a file with a mode."""
-    public = Permissions.of_entry(original).mode_for(Permissions(0, -1, {})) & stat.S_IROTH
-    _set_mode(namespace, path, PRIVATE, original, required=not public)
+    _set_mode(namespace, path, PRIVATE, original, required=not is_public(original))
 
 
 def _set_mode(namespace: Namespace, path: str, mode: int, original: Entry, required: bool) -> None:

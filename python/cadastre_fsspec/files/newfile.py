@@ -72,6 +72,7 @@ class _Upload:
             self._draft.publish()
 
     def _store_object(self) -> None:
+        self._draft.check_no_directory()
         try:
             self._send_object()
         except OSError:  # A repeated PUT gets a 412. For a repeated completion, the error differs between stores.

@@ -10,6 +10,7 @@ import io
 import os
 import posixpath
 import re
+import time
 import uuid
 from contextlib import suppress
 from functools import partial
@@ -20,11 +21,12 @@ from ..drivers.kinds import is_s3
 from ..drivers.objects import with_mount_options, with_stamp
 from ..drivers.stores import Drivers, local_path, outside_mounts
 from ..errors import NoAnswer, code_of
-from .attributes import PRIVATE, create_local, inherit_in_cluster, inherit_locally, local_permissions, make_private
+from .attributes import PRIVATE, create_local, inherit_in_cluster, inherit_locally, is_public, local_permissions, make_private
 from .moved import keep_time_in_cluster, keep_time_on_disk, keep_xattrs
 
 _TEMPORARY = re.compile(r".*/\.cadastre-[0-9a-f-]{36}\.tmp")
 _MAX_RENAME_ATTEMPTS = 5
+_RESERVED_SECONDS = 30  # Half of the time for which the cluster gives no directory the name of an upload.
 BATCH = "batch"  # Among the values of a call: the drafts that a batch has begun and no writer has taken, by path.
 
 
@@ -61,7 +63,9 @@ class Draft:
         self._moved = original if original and original["name"] != destination else None
         self.is_move = bool(self._moved)  # Its object must keep exactly the metadata of the original.
         self._local_file: Optional[os.stat_result] = None
-        self._stored = False  # Whether this writer has made a file in the store that `withdraw` must remove.
+        # Whether this writer may have made a file in the store that `withdraw` must remove.
+        self._stored = self.temporary and is_s3(self.uri)
+        self._begun = time.monotonic()
         self.is_in_store: Callable[[], bool] = lambda: True  # Asks the writer's own driver for the object.
 
     def open_local(self) -> IO[bytes]:
@@ -75,6 +79,12 @@ class Draft:
             self._stored = True
             if self._original:
                 make_private(self._namespace, self._path, self._original)
+
+    def check_no_directory(self) -> None:
+        """Call this before the request that publishes an object, which would hide a directory of its name."""
+        if not self._id and time.monotonic() - self._begun >= _RESERVED_SECONDS:
+            if self._namespace.kind(self._path) == "directory":
+                raise IsADirectoryError(f"{self._path} was not written, because it has become a directory")
 
     def publish(self) -> None:
         """Call this after the store has all bytes."""
@@ -219,6 +229,9 @@ class Writer:
                 if self._namespace.refresh(path):  # Another program may have deleted the file, as it does with a lock.
                     raise
             return self._create(path, path, exclusive, original)
+        if original and not is_public(original) and self._namespace.kind(path) == "file":
+            # An object at its final key would have the old file's permissions until its commit.
+            return self._draft_beside(path, exclusive, original)
         call = self._namespace.calls.running()
         begun: Optional[Draft] = call.values.get(BATCH, {}).pop(path, None) if call and not original else None
         if begun:

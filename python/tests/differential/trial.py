@@ -134,9 +134,9 @@ class _Call:
         return send
 
     def _step(self, is_request: bool = False) -> None:
-        if getattr(self._thread, "in_step", False):
+        if getattr(self._thread, "paused", False):
             return
-        self._thread.in_step = True
+        self._thread.paused = True
         try:
             self.violations += self._audit.during()
             if (event := self._attempt.event) and event.step == next(self._steps):
@@ -149,7 +149,7 @@ class _Call:
                 if event.synced:
                     self._world.sync(event.name)
         finally:
-            self._thread.in_step = False
+            self._thread.paused = False
 
     def _transfer(self) -> None:
         attempt, step = self._attempt, self._step
@@ -206,4 +206,4 @@ class _Call:
                 file.write(block.encode() if binary else block)
                 file.flush()
             # GzipFile leaves its file to a finalizer, which cannot raise an exception.
-            self._paused = method == "gzip.open"
+            self._thread.paused = method == "gzip.open"

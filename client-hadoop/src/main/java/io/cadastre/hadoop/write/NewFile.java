@@ -13,6 +13,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.permission.FsAction;
 import org.apache.hadoop.fs.permission.FsCreateModes;
 import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.util.Progressable;
@@ -54,6 +55,9 @@ public final class NewFile extends OutputStream {
     public long blockSize;
     public Progressable progress;
 
+    /** Whether this is the target of a move whose source not every user may read. */
+    boolean hasPrivateSource;
+
     /** The time of a move's source; otherwise 0. */
     long modifiedMillis;
 
@@ -88,6 +92,7 @@ public final class NewFile extends OutputStream {
 
     void limitToSource(Access source) {
       originals.add(source);
+      hasPrivateSource = source.limit(FsAction.READ.ordinal()) == 0;
       narrow(source);
     }
 

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.FSDataOutputStreamBuilder;
 import org.apache.hadoop.fs.FileAlreadyExistsException;
@@ -38,6 +39,10 @@ final class ObjectWrite implements Write {
   /** What a master gives a new file if the request has no mode. */
   private static final String DEFAULT_MODE = "0644";
 
+  /** Half of the time for which the cluster gives no directory the name of an upload. */
+  private static final long RESERVED_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private final long begunNanos = System.nanoTime();
   private final Cluster cluster;
   private final Announced file;
   private final FileSystem store;
@@ -87,6 +92,7 @@ final class ObjectWrite implements Write {
 
   @Override
   public void finish() throws IOException {
+    checkNoDirectory();
     publish();
     try {
       record();
@@ -99,6 +105,20 @@ final class ObjectWrite implements Write {
               + ", but the cluster has not confirmed the file: "
               + e.getMessage(),
           e);
+    }
+  }
+
+  /** The object would hide a directory of its name. An incomplete entry reserves the name. */
+  private void checkNoDirectory() throws IOException {
+    if (file.hasEntry() || System.nanoTime() - begunNanos < RESERVED_NANOS) {
+      return;
+    }
+    if (cluster.tryRefresh(file.path()).filter(Entry::isDirectory).isPresent()) {
+      IOException refusal =
+          new FileAlreadyExistsException(
+              file.path() + " was not written, because it has become a directory");
+      discard(refusal);
+      throw refusal;
     }
   }
 

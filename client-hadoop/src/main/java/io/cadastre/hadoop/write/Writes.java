@@ -34,6 +34,14 @@ public final class Writes {
   }
 
   private Write createOrReplace(String path, NewFile.Wish wish) throws IOException {
+    if (wish.hasPrivateSource
+        && cluster
+            .tryRefresh(path)
+            .filter(old -> old.isCompleteFile() && old.isInObjectStore())
+            .isPresent()) {
+      // An object at its final key would have the old file's permissions until its commit.
+      return replace(path, wish, new FileAlreadyExistsException("File exists: " + path));
+    }
     try {
       Announced file = Announced.at(cluster, path, wish, wish.overwrite);
       return open(file, wish, wish.overwrite);

@@ -1,6 +1,8 @@
 package io.cadastre.server.effects;
 
 import io.cadastre.core.api.proto.SyncOptions;
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
@@ -34,7 +36,7 @@ public final class WriteLeases {
    * Begins an upload. Its invalidation follows a rename of the parent, and is all that older format
    * levels have.
    *
-   * @throws io.cadastre.core.error.MetadataException see {@link LeaseWriters#checkMayJoin}
+   * @throws MetadataException see {@link LeaseWriters#checkMayJoin}
    */
   public static List<JournalRecord> begin(
       AppliedView view, Resolution file, Caller writer, int mode) {
@@ -109,6 +111,25 @@ public final class WriteLeases {
           ChangedPlaces.of(view, mount.get().mount().mountId(), mount.get().relativePath()));
     }
     return records;
+  }
+
+  /**
+   * Refuses a new directory with the name of a young upload, whose object would hide it. The writer
+   * of an older upload may be dead, so a client checks the name again before it publishes one.
+   *
+   * @throws MetadataException with this code
+   */
+  public static void checkNoUpload(
+      AppliedView view, NamespacePath directory, long nowMillis, ErrorCode code) {
+    WriteLeaseRow lease = row(view, directory);
+    if (lease.writers() > 0 && nowMillis - view.pastMillis(lease.begunMillis()) < YOUNG_MILLIS) {
+      throw new MetadataException(
+              code,
+              "A file is being uploaded to "
+                  + directory
+                  + ". If its writer has died, a directory can take the name within a minute")
+          .with("path", directory);
+    }
   }
 
   public static boolean isHeld(AppliedView view, NamespacePath path) {

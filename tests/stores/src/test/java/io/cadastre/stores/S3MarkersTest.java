@@ -13,6 +13,8 @@ import io.cadastre.client.FileOptions;
 import io.cadastre.client.LoadOptions;
 import io.cadastre.client.ReadOptions;
 import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.testing.ManualTimeSource;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -309,6 +312,30 @@ class S3MarkersTest extends AbstractMountedBucketTest {
         .isIn(IN_THE_WAY);
 
     assertThat(keys()).isEqualTo(before);
+  }
+
+  /** MinIO would list the object, and no longer the files of the directory. */
+  @Test
+  void noDirectoryTakesTheNameOfAnOpenUpload() {
+    ManualTimeSource time = new ManualTimeSource(System.currentTimeMillis());
+    master.withClusterTime(time);
+    start("d/f");
+    client.createFile("/m/x", UPLOAD);
+
+    assertThat(
+            Stream.<Runnable>of(
+                () -> client.createFile("/m/x/f", UPLOAD),
+                () -> client.createFile("/m/x/d/f", FileOptions.DEFAULT.withParents(true)),
+                () -> client.beginUploads(List.of("/m/x/f")),
+                () -> client.createDirectory("/m/x"),
+                () -> client.createDirectory("/m/x/d", PARENTS),
+                () -> client.rename("/m/d", "/m/x", false)))
+        .allSatisfy(call -> assertThat(failure(call).code()).isIn(IN_THE_WAY));
+    assertThat(keys()).containsExactly("d/f");
+
+    // The writer may be dead, and must not block the name for a day.
+    time.advance(Duration.ofSeconds(61));
+    upload("x/f");
   }
 
   /** A master of release 0.4.0 would not keep a directory without a key. */

@@ -2,6 +2,7 @@ package io.cadastre.stores;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.cadastre.client.MountChanges;
 import io.cadastre.client.MountOptions;
@@ -14,6 +15,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -308,6 +311,44 @@ class S3ReplaceByHadoopTest extends AbstractReplaceByHadoopTest {
       write(file, 6);
     }
     assertHolds(file, 24);
+  }
+
+  /** The client checks only an upload that is older than 30 s. */
+  @Test
+  void aSlowUploadHidesNoDirectory() throws IOException {
+    Path part = new Path("/m/slow/x/part");
+    OutputStream out = files.create(part.getParent(), true);
+    long opened = System.nanoTime();
+    out.write(version(3));
+    writeInStore(part, 5);
+    await().until(() -> System.nanoTime() - opened > Duration.ofSeconds(30).toNanos());
+
+    assertThatThrownBy(out::close).isInstanceOf(FileAlreadyExistsException.class);
+    assertHolds(part, 5);
+  }
+
+  @Test
+  void aPrivateFileThatMovesOntoAnObjectNeverHasItsMode(@TempDir java.nio.file.Path disk)
+      throws Exception {
+    Path file = new Path("/m/public/f");
+    write(file, 3);
+    java.nio.file.Path secret = Files.write(disk.resolve("secret"), version(7));
+    Files.setPosixFilePermissions(secret, PosixFilePermissions.fromString("rw-------"));
+    List<String> uploads = new CopyOnWriteArrayList<>();
+    try (HttpFaultProxy watched = new HttpFaultProxy(bucket.server().address());
+        FileSystem client = with("fs.s3a.endpoint", watched.endpoint().toString())) {
+      client.getConf().unset("fs.file.impl");
+      client.getConf().setBoolean("fs.file.impl.disable.cache", true);
+      watched
+          .on(request -> request.method().equals("PUT") && uploads.add(request.target()))
+          .delay(Duration.ZERO);
+
+      client.moveFromLocalFile(new Path(secret.toUri()), file);
+    }
+
+    assertThat(uploads).singleElement().asString().contains("/.cadastre-");
+    assertHolds(file, 7);
+    assertThat(files.getFileStatus(file).getPermission()).hasToString("rw-------");
   }
 
   @Test

@@ -16,6 +16,7 @@ import io.cadastre.server.access.Caller;
 import io.cadastre.server.access.PathResolver;
 import io.cadastre.server.access.Permissions;
 import io.cadastre.server.access.Resolution;
+import io.cadastre.server.effects.WriteLeases;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.mount.KeptDirectories;
 import io.cadastre.server.transaction.Operation;
@@ -81,6 +82,7 @@ public final class CreateDirectoryOperation implements Operation {
     ParentDirectories.Made made =
         ParentDirectories.make(
             context, resolution, parents, mode.ofParents(rules, resolution, false));
+    WriteLeases.checkNoUpload(context.view(), path, context.nowMillis(), ErrorCode.ALREADY_EXISTS);
     InodeBody directory =
         mode.below(
             made.acl(),

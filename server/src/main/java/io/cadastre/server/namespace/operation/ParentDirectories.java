@@ -15,6 +15,7 @@ import io.cadastre.server.access.PathResolver;
 import io.cadastre.server.access.Permissions;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.cache.DirectoryEntry;
+import io.cadastre.server.effects.WriteLeases;
 import io.cadastre.server.transaction.PlanContext;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -83,7 +84,7 @@ final class ParentDirectories {
    * Plans the missing directories above the target.
    *
    * @throws MetadataException NOT_FOUND if an ancestor is missing and `parents` is false;
-   *     PERMISSION_DENIED
+   *     NOT_A_DIRECTORY; PERMISSION_DENIED
    */
   static Made make(
       PlanContext context, Resolution resolution, boolean parents, RequestedMode mode) {
@@ -116,6 +117,8 @@ final class ParentDirectories {
     for (int depth = there.size(); depth < path.depth(); depth++) {
       NamespacePath above = path.ancestor(depth);
       if (!planned.containsKey(above)) {
+        WriteLeases.checkNoUpload(
+            context.view(), above, context.nowMillis(), ErrorCode.NOT_A_DIRECTORY);
         InodeBody directory =
             mode.below(
                 acl,

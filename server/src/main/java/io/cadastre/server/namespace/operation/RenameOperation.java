@@ -22,6 +22,7 @@ import io.cadastre.server.access.HiddenEntries;
 import io.cadastre.server.access.Permissions;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.effects.KeyLeases;
+import io.cadastre.server.effects.WriteLeases;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.Plan;
@@ -108,6 +109,9 @@ public final class RenameOperation implements Operation {
     List<JournalRecord> records = new ArrayList<>();
     if (to.exists()) {
       records.add(replaced(context, body, to));
+    } else if (from.isDirectory()) {
+      WriteLeases.checkNoUpload(
+          context.view(), destination, context.nowMillis(), ErrorCode.ALREADY_EXISTS);
     }
     if (fromMount.isPresent()) {
       return new Plan.ThroughStore(

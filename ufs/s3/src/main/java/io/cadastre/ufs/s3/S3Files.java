@@ -50,8 +50,9 @@ final class S3Files extends FilesOfStore {
 
   @Override
   public List<Entry> listAsOf(String directory, long millis, StoreDeadline deadline) {
-    return versioned(() -> versions.list(UfsPath.check(directory), millis, deadline))
-        .orElseGet(() -> super.listAsOf(directory, millis, deadline));
+    Supplier<List<Entry>> current = () -> super.listAsOf(directory, millis, deadline);
+    return versioned(() -> versions.list(UfsPath.check(directory), millis, deadline, current))
+        .orElseGet(current);
   }
 
   @Override

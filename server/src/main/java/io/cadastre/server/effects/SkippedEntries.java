@@ -47,10 +47,20 @@ public final class SkippedEntries {
 
   /** Whether the last listing of a directory has skipped some of its own entries. */
   public static boolean areIn(AppliedView view, long directoryId) {
+    return rowOf(view, directoryId).hasOwn();
+  }
+
+  /** Whether the warning of a directory gives this entry as its example. */
+  public static boolean isNamed(AppliedView view, long directoryId, String name) {
+    return rowOf(view, directoryId).getOwn().getName().equals(name);
+  }
+
+  private static SkippedRow rowOf(AppliedView view, long directoryId) {
     byte[] directory =
         view.hasSkipped() ? view.get(Family.DIRECTORIES, KeyLayout.id(directoryId)) : null;
-    return directory != null
-        && SkippedRows.of(view, DirectoryRow.decode(directory).parentId(), directoryId).hasOwn();
+    return directory == null
+        ? SkippedRow.getDefaultInstance()
+        : SkippedRows.of(view, DirectoryRow.decode(directory).parentId(), directoryId);
   }
 
   /** Adds their number and a stale reason, if the directory or its subtree has any. */

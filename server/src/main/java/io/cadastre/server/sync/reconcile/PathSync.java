@@ -320,10 +320,15 @@ public record PathSync(SyncContext context, Ledger ledger, Decisions writer) {
         : context.mode();
   }
 
-  /** Whether a directory hides a file of its name, or may have done so until this change. */
+  /**
+   * Whether a directory hides a file of its name, or may have done so until this change. A
+   * concurrent listing may already have removed that directory.
+   */
   private static boolean changesSkipped(AppliedView view, Resolution known, StoreLookup lookup) {
     return (lookup instanceof StoreLookup.Present present && present.hidesFile())
-        || (known.isDirectory() && SkippedEntries.areIn(view, known.parentId()));
+        || (known.isDirectory()
+            ? SkippedEntries.areIn(view, known.parentId())
+            : SkippedEntries.isNamed(view, known.parentId(), known.path().name()));
   }
 
   /** Checks that the store responds for the mount's root, and mirrors its permissions. */

@@ -5,6 +5,7 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
+import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.DirectoryRow;
 import io.cadastre.journal.store.Family;
@@ -12,8 +13,10 @@ import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.WriteLeaseRow;
 import io.cadastre.journal.store.WriteLeaseRow.Writer;
 import io.cadastre.server.access.Caller;
+import io.cadastre.server.access.PathResolver;
 import io.cadastre.server.access.Permissions;
 import io.cadastre.server.access.Resolution;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -45,6 +48,35 @@ public final class LeaseWriters {
                     + ". If that writer has died, its user or a superuser can end the upload with"
                     + " POST /v1/abort")
             .with("path", file.path());
+      }
+    }
+  }
+
+  /**
+   * Checks a delete that leaves the objects in the store. An open upload would then claim the old
+   * object at its path, although that has not arrived under its lease.
+   *
+   * @throws MetadataException FILE_STATE
+   */
+  public static void checkMayForget(AppliedView view, PathResolver resolver, NamespacePath top) {
+    List<NamespacePath> leased = new ArrayList<>(List.of(top));
+    WriteLeases.in(view, top, true).values().forEach(leased::addAll);
+    for (NamespacePath path : leased) {
+      List<Writer> writers = WriteLeases.row(view, path).named();
+      if (!writers.isEmpty()
+          && resolver
+              .resolveUnlessBelowFile(view, path, Caller.system("internal"))
+              .filter(file -> file.exists() && !file.isDirectory() && !file.body().getIncomplete())
+              .filter(
+                  file ->
+                      writers.stream().anyMatch(one -> !one.user().equals(file.body().getOwner())))
+              .isPresent()) {
+        throw new MetadataException(
+                ErrorCode.FILE_STATE,
+                "An upload is replacing a file of another user at or below "
+                    + top
+                    + ". Delete it from the namespace after that upload has ended, or as a superuser")
+            .with("path", top);
       }
     }
   }

@@ -17,6 +17,7 @@ import io.cadastre.server.access.Permissions;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.cache.DirectoryEntry;
 import io.cadastre.server.effects.Effects;
+import io.cadastre.server.effects.LeaseWriters;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.transaction.Inspection;
 import io.cadastre.server.transaction.Operation;
@@ -68,8 +69,8 @@ public final class DeleteOperation implements Operation {
     MountRules.holdsNoMount(context.view().mounts(), path);
     DirectoryEntry parent = target.parent();
     checkMayRemove(context, path, parent, body);
-    RemovalRule.of(context, path, request)
-        .checkEntry(path.parent(), parent.access(), path.name(), InodeAccess.of(body));
+    RemovalRule rule = RemovalRule.of(context, path, request);
+    rule.checkEntry(path.parent(), parent.access(), path.name(), InodeAccess.of(body));
     boolean directory = body.getKind() == InodeKind.DIRECTORY;
     boolean empty = !directory || isEmpty(context.view(), body.getId());
     if (!empty && !request.getRecursive()) {
@@ -86,6 +87,9 @@ public final class DeleteOperation implements Operation {
     Optional<Inspection> inspection = subtree.check(context, target, mount);
     if (inspection.isPresent()) {
       return new Plan.Inspect(inspection.get());
+    }
+    if (rule.forgets() && !context.caller().superuser()) {
+      LeaseWriters.checkMayForget(context.view(), context.resolver(), path);
     }
     List<JournalRecord> records = removePolicies(context.view(), path);
 

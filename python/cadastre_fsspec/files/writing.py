@@ -82,9 +82,12 @@ class Draft:
 
     def check_no_directory(self) -> None:
         """Call this before the request that publishes an object, which would hide a directory of its name."""
+        kind = ""
         if not self._id and time.monotonic() - self._begun >= _RESERVED_SECONDS:
-            if self._namespace.kind(self._path) == "directory":
-                raise IsADirectoryError(f"{self._path} was not written, because it has become a directory")
+            with suppress(OSError, NoAnswer):  # An outage of the cluster must not discard a long upload.
+                kind = self._namespace.kind(self._path)
+        if kind == "directory":
+            raise IsADirectoryError(f"{self._path} was not written, because it has become a directory")
 
     def publish(self) -> None:
         """Call this after the store has all bytes."""

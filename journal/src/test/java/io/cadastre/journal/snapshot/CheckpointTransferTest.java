@@ -95,16 +95,17 @@ class CheckpointTransferTest {
   @Test
   void aFetchGoesOnWhereItWasBrokenOffAlsoWithANewCheckpointOfTheSameMember() throws Exception {
     try (Lending lending = lending("m1", 2).apply(3_000)) {
-      lending.lender.breakAfter(8);
+      lending.lender.breakAfter(16);
       CheckpointFetcher fetcher = fetcher(NEW, lending.lender);
       CompletableFuture<CheckpointManifest> fetched = fetching(fetcher);
-      await().until(() -> lending.lender.reads() == 8);
+      await().until(() -> lending.lender.reads() == 16);
       lending.restartSource();
       lending.lender.breakAfter(Integer.MAX_VALUE);
       CheckpointManifest manifest = fetched.get();
       assertThat(received()).isEqualTo(StateHash.of(lending.store));
-      // A new flush makes two or three files new.
-      assertThat(lending.lender.reads()).isLessThanOrEqualTo(manifest.files().size() + 3);
+      // A new flush adds up to three files, and the failure cancels the reads in progress.
+      assertThat(lending.lender.reads())
+          .isLessThanOrEqualTo(manifest.files().size() + 3 + CheckpointFetcher.PARALLEL_FILES);
       assertThat(fetcher.progress().linked()).isPositive();
     }
   }

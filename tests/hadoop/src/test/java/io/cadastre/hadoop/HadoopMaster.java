@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.security.UserGroupInformation;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
@@ -31,7 +32,8 @@ public final class HadoopMaster implements BeforeAllCallback {
     private final TestMaster master;
 
     Running() throws IOException {
-      System.setProperty("HADOOP_USER_NAME", USER);
+      // An earlier test of this JVM may have logged in already.
+      UserGroupInformation.setLoginUser(UserGroupInformation.createRemoteUser(USER));
       directory = Files.createTempDirectory("cadastre-hadoop-");
       Path store = Files.createDirectory(directory.resolve("store"));
       master = TestMaster.in(directory).withHttp().start();

@@ -79,7 +79,7 @@ public final class OzoneServer {
     // Each of these threads polls its queue a thousand times a second.
     settings.setInt(ScmUtils.getContainerReportConfPrefix() + ".thread.pool.size", 1);
     // Otherwise each write starts a process to look up the groups of the tests' access key.
-    settings.set("hadoop.user.group.static.mapping.overrides", "local-identity=tests");
+    settings.set("hadoop.user.group.static.mapping.overrides", "GK" + "0".repeat(24) + "=tests");
     Groups.getUserToGroupsMappingService(settings);
     MiniOzoneCluster cluster = MiniOzoneCluster.newBuilder(settings).setNumDatanodes(1).build();
     cluster.setWaitForClusterToBeReadyTimeout(START_TIMEOUT_MILLIS);

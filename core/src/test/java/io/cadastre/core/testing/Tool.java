@@ -22,6 +22,7 @@ public enum Tool {
   CHROMIUM("chromium"),
   DEBIAN_FSSPEC("Debian's python3-fsspec and python3-pytest"),
   FSSPEC("a Python with fsspec and pytest"),
+  GARAGE("garage; scripts/test --stores --store garage installs it"),
   GNU_COREUTILS("GNU coreutils"),
   JDK_17("JDK 17; the simulation runs on no other"),
   JQ("jq"),
@@ -33,7 +34,8 @@ public enum Tool {
   PYTHON_OLDEST("the oldest supported Python with fsspec and pytest; .ci/run installs it"),
   PYTHON_ENV("the Python of python/tests/environment.yml, in CADASTRE_TEST_PYTHON"),
   SEAWEEDFS("weed; scripts/test --stores --store seaweedfs installs it"),
-  SETPRIV("setpriv, to run as another user");
+  SETPRIV("setpriv, to run as another user"),
+  SWIFT("swift-proxy-server; scripts/test --stores --store swift installs it");
 
   /** Whether this run acts as if no tool were installed; see {@link ToolCondition}. */
   static final boolean HIDDEN = Boolean.getBoolean("cadastre.test.hide.tools");
@@ -78,6 +80,7 @@ public enum Tool {
           case DEBIAN_FSSPEC -> Stream.of(DEBIAN_PYTHON).filter(hasModules("fsspec pytest"));
           case FSSPEC ->
               Stream.concat(python(), Stream.of(DEBIAN_PYTHON)).filter(hasModules("fsspec pytest"));
+          case GARAGE -> server("bin/garage");
           case GNU_COREUTILS ->
               inPath("cp").limit(1).filter(cp -> prints("GNU coreutils", cp, "--version"));
           case JDK_17 ->
@@ -96,6 +99,7 @@ public enum Tool {
           case PYTHON_NEWEST, PYTHON_OLDEST -> ownPython().filter(hasModules("fsspec pytest"));
           case SEAWEEDFS -> server("bin/weed");
           case SETPRIV -> inPath("setpriv");
+          case SWIFT -> server("usr/bin/swift-proxy-server");
         };
     return candidates.findFirst().map(Path::toAbsolutePath);
   }

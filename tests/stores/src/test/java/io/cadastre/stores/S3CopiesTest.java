@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.cadastre.client.AttributeChanges;
+import io.cadastre.client.DeleteOptions;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.ufs.s3.BucketMode;
+import io.cadastre.ufs.s3.BucketOperation;
 import io.cadastre.ufs.s3.MemoryBucket;
 import io.cadastre.ufs.s3.StoredObject;
 import java.util.HashMap;
@@ -213,6 +215,47 @@ class S3CopiesTest extends AbstractMountedBucketTest {
 
     assertThat(files()).containsExactly("g");
     assertThat(bucket.openUploads()).isEmpty();
+  }
+
+  @Test
+  void aSmallFileIsRenamedIfTheEndpointCopiesNoPartOfIt() {
+    options.remove("s3.conditions");
+    start("f");
+    s3.between(
+        (request, store) ->
+            request.operation() == BucketOperation.COPY_PART
+                ? MemoryBucket.Answer.error(400, "InvalidRequest")
+                : store.get());
+
+    client.rename("/m/f", "/m/g", false);
+
+    assertThat(files()).containsExactly("g");
+    assertThat(bucket.openUploads()).isEmpty();
+  }
+
+  /** Swift refuses each ETag of a multipart object in a delete. */
+  @Test
+  void aRefusedDeleteIsRepeatedOnlyForAnUnchangedFile() {
+    options.remove("s3.conditions");
+    start("a", "b");
+    client.rename("/m/a", "/m/unchanged", false);
+    client.rename("/m/b", "/m/replaced", false);
+    s3.between(
+        (request, store) -> {
+          if (!request.method().equals("DELETE") || !request.headers().containsKey("if-match")) {
+            return store.get();
+          }
+          if (request.key().endsWith("replaced")) {
+            bucket.write(request.key(), "of another program");
+          }
+          byte[] refusal = MemoryBucket.Answer.error(412, "PreconditionFailed").body();
+          return new MemoryBucket.Answer(412, Map.of("x-trans-id", "tx1"), refusal);
+        });
+
+    client.delete("/m/unchanged", DeleteOptions.DEFAULT);
+    failure(() -> client.delete("/m/replaced", DeleteOptions.DEFAULT));
+
+    assertThat(bucket.contents("")).containsOnlyKeys("replaced");
   }
 
   @Test

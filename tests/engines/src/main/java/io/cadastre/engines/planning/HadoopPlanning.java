@@ -56,8 +56,8 @@ class HadoopPlanning {
     configuration.set("fs.s3a.endpoint.region", "us-east-1");
     configuration.set("fs.s3a.path.style.access", "true");
     configuration.set("fs.s3a.connection.ssl.enabled", "false");
-    configuration.set("fs.s3a.access.key", "local-identity");
-    configuration.set("fs.s3a.secret.key", "local-credential");
+    configuration.set("fs.s3a.access.key", "GK" + "0".repeat(24));
+    configuration.set("fs.s3a.secret.key", "1".repeat(64));
     return configuration;
   }
 

@@ -45,8 +45,8 @@ class SparkPlanning {
             .config("spark.hadoop.fs.s3a.endpoint.region", "us-east-1")
             .config("spark.hadoop.fs.s3a.path.style.access", "true")
             .config("spark.hadoop.fs.s3a.connection.ssl.enabled", "false")
-            .config("spark.hadoop.fs.s3a.access.key", "local-identity")
-            .config("spark.hadoop.fs.s3a.secret.key", "local-credential")
+            .config("spark.hadoop.fs.s3a.access.key", "GK" + "0".repeat(24))
+            .config("spark.hadoop.fs.s3a.secret.key", "1".repeat(64))
             .getOrCreate();
     try {
       plan(spark);

@@ -48,6 +48,9 @@ final class RealBucketStore extends BucketStore {
       settings.put("fs.s3a.http.signer.enabled", "true");
       settings.put("fs.s3a.http.signer.class", UnchunkedSigner.class.getName());
     }
+    if (server.kind().has(Limit.NO_CONDITIONAL_CREATES)) {
+      settings.put("fs.s3a.create.conditional.enabled", "false");
+    }
     return settings;
   }
 

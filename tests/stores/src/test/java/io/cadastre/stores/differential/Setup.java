@@ -33,6 +33,10 @@ enum Setup {
   SEAWEEDFS,
   @Needs(Tool.CEPH)
   CEPH,
+  @Needs(Tool.GARAGE)
+  GARAGE,
+  @Needs(Tool.SWIFT)
+  SWIFT,
   OZONE_FSO,
   OZONE_OBS;
 
@@ -73,7 +77,7 @@ enum Setup {
           new MemoryBucketStore(directory, BucketMode.FAILING_DELETES, BucketMode.CONFLICTS)
               .withTrustedConditions()
               .withExpiringCredentials();
-      case MINIO, SEAWEEDFS, CEPH, OZONE_FSO, OZONE_OBS ->
+      case MINIO, SEAWEEDFS, CEPH, GARAGE, SWIFT, OZONE_FSO, OZONE_OBS ->
           new RealBucketStore(directory, server().orElseThrow());
     };
   }

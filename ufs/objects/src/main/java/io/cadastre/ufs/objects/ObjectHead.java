@@ -43,7 +43,13 @@ public record ObjectHead(
 
   /** Whether it is of another version than this listed one, as far as it says. */
   boolean contradicts(ObjectStatus listed) {
-    if (hasStrongEtag() && !listed.etag().isEmpty()) {
+    // In Swift, the copy of a multipart object keeps the source's ETag, but not in listings.
+    boolean twoEtags =
+        roundsTime
+            && etag.contains("-")
+            && !listed.etag().contains("-")
+            && Long.valueOf(listed.size()).equals(size);
+    if (hasStrongEtag() && !listed.etag().isEmpty() && !twoEtags) {
       return !etag.replace("\"", "").equals(listed.etag().replace("\"", ""));
     }
     return modified != null

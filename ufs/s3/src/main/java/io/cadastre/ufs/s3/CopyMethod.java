@@ -178,6 +178,7 @@ public final class CopyMethod {
     boolean unsupported =
         refusal.kind() == Kind.UNSUPPORTED
             || S3Errors.isInvalidArgument(refusal)
+            || (!needsParts(source.size()) && S3Errors.isSmallPartRefused(refusal, options))
             || (refusal.kind() == Kind.ABSENT && mayDecodeTwice(source));
     boolean denied = refusal.kind() == Kind.DENIED && !refusal.retryable();
     if (refusal.kind() == Kind.UNSUPPORTED) {

@@ -18,10 +18,13 @@ import org.slf4j.LoggerFactory;
 public final class GoogleWrites {
   private static final Logger LOG = LoggerFactory.getLogger(GoogleWrites.class);
 
+  /** What can happen on any endpoint that enforces no condition. */
+  public static final String LOSSES =
+      "a create, rename or delete can destroy an object that another program writes at the same"
+          + " time, and two writers can both commit one version of a table";
+
   private static final String RISK =
-      "Google Cloud Storage ignores If-None-Match and If-Match on writes, so a create, rename or"
-          + " delete can destroy an object that another program writes at the same time, and two"
-          + " writers can both commit one version of a table";
+      "Google Cloud Storage ignores If-None-Match and If-Match on writes, so " + LOSSES;
 
   private static final String REMEDY =
       "Make the mount read-only. If nothing else writes these paths, "

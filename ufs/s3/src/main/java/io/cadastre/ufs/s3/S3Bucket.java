@@ -38,6 +38,7 @@ import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.AbortableInputStream;
+import software.amazon.awssdk.http.SdkHttpResponse;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.DeleteObjectResponse;
 import software.amazon.awssdk.services.s3.model.EncodingType;
@@ -286,6 +287,10 @@ public final class S3Bucket implements ObjectStore, AutoCloseable {
     return headForStatus(key, deadline).map(response -> describe(key, response));
   }
 
+  public static boolean isSwift(SdkHttpResponse response) {
+    return response.firstMatchingHeader(SWIFT_HEADER).isPresent();
+  }
+
   /** Swift rounds the time up only in HEAD. */
   static ObjectHead describe(String key, HeadObjectResponse response) {
     return new ObjectHead(
@@ -294,7 +299,7 @@ public final class S3Bucket implements ObjectStore, AutoCloseable {
         Objects.toString(response.eTag(), ""),
         response.lastModified(),
         Objects.toString(response.storageClassAsString(), ""),
-        response.sdkHttpResponse().firstMatchingHeader(SWIFT_HEADER).isPresent(),
+        isSwift(response.sdkHttpResponse()),
         response.sdkHttpResponse().firstMatchingHeader("x-goog-generation").orElse(""));
   }
 
@@ -487,7 +492,30 @@ public final class S3Bucket implements ObjectStore, AutoCloseable {
       deleteIf(key, null, deadline);
     } else {
       conditionalDeletes.use(
-          () -> deleteIf(key, etag, deadline), () -> deleteIf(key, null, deadline));
+          () -> deleteIfUnchanged(key, etag, deadline), () -> deleteIf(key, null, deadline));
+    }
+  }
+
+  /** Swift refuses the right ETag of a multipart object, so a lookup decides after a refusal. */
+  private DeleteObjectResponse deleteIfUnchanged(String key, String etag, StoreDeadline deadline) {
+    try {
+      return deleteIf(key, etag, deadline);
+    } catch (UfsException e) {
+      boolean suspect = e.kind() == Kind.PRECONDITION && S3Errors.isFromSwift(e);
+      if (suspect && hasEtag(key, etag, deadline)) {
+        return deleteIf(key, null, deadline);
+      }
+      throw e;
+    }
+  }
+
+  private boolean hasEtag(String key, String etag, StoreDeadline deadline) {
+    try {
+      return StampedObject.read(this, key, deadline)
+          .filter(now -> etag.equals(now.status().condition()))
+          .isPresent();
+    } catch (UfsException unreadable) {
+      return false;
     }
   }
 

@@ -262,6 +262,19 @@ public final class S3Errors {
         && code(e).equals("InvalidArgument");
   }
 
+  /** Garage's response to UploadPartCopy for a small source. AWS has other uses for this code. */
+  public static boolean isSmallPartRefused(UfsException failure, S3Options options) {
+    return !options.aws()
+        && failure.kind() == Kind.REFUSED
+        && code(failure).equals("InvalidRequest");
+  }
+
+  static boolean isFromSwift(UfsException failure) {
+    return failure.getCause() instanceof AwsServiceException e
+        && e.awsErrorDetails() != null
+        && S3Bucket.isSwift(e.awsErrorDetails().sdkHttpResponse());
+  }
+
   static boolean isInvalidStorageClass(UfsException failure) {
     return failure.kind() == Kind.REFUSED && code(failure).equals("InvalidStorageClass");
   }

@@ -16,8 +16,8 @@ final class SourceCondition {
   private SourceCondition() {}
 
   /**
-   * SeaweedFS refuses the right ETag of an object that UploadPartCopy has made. If the source is
-   * unchanged after such a refusal, its time is the condition instead.
+   * SeaweedFS and Swift refuse the right ETag of a multipart object, and Swift that of its copy. If
+   * the source is unchanged after such a refusal, its time is the condition instead.
    */
   static String send(
       S3Bucket bucket, ObjectStatus source, StoreDeadline deadline, Request request) {
@@ -28,7 +28,7 @@ final class SourceCondition {
           e.kind() == Kind.PRECONDITION
               && S3Errors.isTaken(e)
               && !bucket.options().aws()
-              && source.etag().contains("-");
+              && (source.etag().contains("-") || S3Errors.isFromSwift(e));
       if (!suspect) {
         throw e;
       }

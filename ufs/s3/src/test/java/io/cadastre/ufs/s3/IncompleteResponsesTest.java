@@ -37,7 +37,10 @@ class IncompleteResponsesTest {
     WITHOUT_TIME,
     COMPRESSED_BY_A_PROXY,
     DECOMPRESSED,
-    OF_SWIFT;
+    OF_SWIFT,
+
+    /** Swift's copy of a multipart object keeps the source's ETag, but not in listings. */
+    OF_COPY_IN_SWIFT;
 
     void change(Map<String, String> headers) {
       switch (this) {
@@ -56,6 +59,12 @@ class IncompleteResponsesTest {
         case OF_SWIFT -> {
           headers.put("x-trans-id", "tx1");
           headers.put("last-modified", BucketWire.HTTP_DATE.format(WRITTEN.plusSeconds(1)));
+        }
+        case OF_COPY_IN_SWIFT -> {
+          OF_SWIFT.change(headers);
+          if (!headers.get("etag").contains("-")) {
+            headers.put("etag", "\"0123456789abcdef0123456789abcdef-1\"");
+          }
         }
       }
     }

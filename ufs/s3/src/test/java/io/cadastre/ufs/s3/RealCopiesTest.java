@@ -35,19 +35,49 @@ class RealCopiesTest {
     }
   }
 
+  /** The first rename makes a multipart object, whose ETag some servers mishandle. */
+  @ParameterizedTest
+  @MethodSource(RealS3.SELECTED)
+  void theCopyOfACopyCanBeRenamedAndDeleted(RealS3 kind, @TempDir Path directory) {
+    try (RealS3Server server = kind.start(directory)) {
+      String bucket = server.newBucket();
+      for (String key : List.of("a/f", "a/g", "a/h")) {
+        server.client().putObject(put -> put.bucket(bucket).key(key), RequestBody.fromString(key));
+        rename(server, bucket, "5MB", key, key + "2");
+      }
+      try (UnderFileSystem store =
+          new UnderFileSystems().open("s3://" + bucket, UfsSettings.of(server.options()))) {
+        StoreDeadline soon = StoreDeadline.afterMillis(120_000);
+        store.delete("a/f2", fingerprint(store, "a/f2", soon), soon);
+        store.rename("a", "b", null, soon);
+        store.delete("b/g2", fingerprint(store, "b/g2", soon), soon);
+        store.rename("b", "c", null, soon);
+        store.rename("c/h2", "h", fingerprint(store, "c/h2", soon), soon);
+      }
+      assertThat(server.client().listObjectsV2(list -> list.bucket(bucket)).contents())
+          .extracting(S3Object::key)
+          .containsExactly("c/", "h");
+    }
+  }
+
+  private static String fingerprint(UnderFileSystem store, String path, StoreDeadline soon) {
+    return store.status(path, soon).orThrow().orElseThrow().fingerprint();
+  }
+
   /** Renames a file and then its directory, with these values of the option. Returns the ETag. */
   private static String renameTwice(RealS3Server server, int size, String first, String second) {
     byte[] bytes = new byte[size];
     new Random(1).nextBytes(bytes);
     S3Client s3 = server.client();
     String bucket = server.newBucket();
+    boolean tagged = !server.kind().has(Limit.NO_TAGS);
     s3.putObject(
         put ->
             put.bucket(bucket)
                 .key("d/f")
                 .contentType("text/csv")
                 .metadata(Map.of("team", "sales"))
-                .tagging("class=pay%20roll"),
+                .tagging(tagged ? "class=pay%20roll" : null),
         RequestBody.fromBytes(bytes));
 
     rename(server, bucket, first, "d/f", "d/g");
@@ -64,9 +94,11 @@ class RealCopiesTest {
                 .sdkHttpResponse()
                 .firstMatchingHeader("x-amz-meta-team"))
         .contains("sales");
-    assertThat(s3.getObjectTagging(get -> get.bucket(bucket).key("e/g")).tagSet())
-        .extracting(Tag::key, Tag::value)
-        .containsExactly(tuple("class", "pay roll"));
+    if (tagged) {
+      assertThat(s3.getObjectTagging(get -> get.bucket(bucket).key("e/g")).tagSet())
+          .extracting(Tag::key, Tag::value)
+          .containsExactly(tuple("class", "pay roll"));
+    }
     assertThat(s3.listObjectsV2(list -> list.bucket(bucket)).contents())
         .extracting(S3Object::key)
         .isEqualTo(

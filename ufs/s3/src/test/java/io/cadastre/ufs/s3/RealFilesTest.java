@@ -1,5 +1,6 @@
 package io.cadastre.ufs.s3;
 
+import io.cadastre.ufs.s3.RealS3.Limit;
 import io.cadastre.ufs.spi.UfsFiles;
 import io.cadastre.ufs.spi.UfsSettings;
 import io.cadastre.ufs.spi.UnderFileSystems;
@@ -43,6 +44,11 @@ class RealFilesTest extends AbstractUfsFilesTest {
   @Override
   protected Map<String, String> options() {
     return server.options();
+  }
+
+  @Override
+  protected boolean createsExclusively() {
+    return !kind.has(Limit.NO_CONDITIONAL_CREATES);
   }
 
   @Override

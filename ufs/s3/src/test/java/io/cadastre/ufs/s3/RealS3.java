@@ -115,6 +115,34 @@ public enum RealS3 {
     }
   },
 
+  @Needs(Tool.GARAGE)
+  GARAGE(
+      Limit.NO_CONDITIONAL_CREATES,
+      Limit.NO_CONDITIONAL_COPIES,
+      Limit.NO_TAGS,
+      Limit.NO_VERSIONING) {
+    @Override
+    String launch(Path program, int port, int adminPort, ServerProcesses processes)
+        throws IOException {
+      return GarageNode.launch(program, port, processes);
+    }
+  },
+
+  @Needs(Tool.SWIFT)
+  SWIFT(
+      Limit.NO_CONDITIONAL_CREATES,
+      Limit.NO_CONDITIONAL_COPIES,
+      Limit.NO_TAGS,
+      Limit.NO_EMPTY_CHUNKED_UPLOADS,
+      Limit.LATE_LISTINGS,
+      Limit.NO_PREFIX_BEFORE_SURROGATES) {
+    @Override
+    String launch(Path program, int port, int adminPort, ServerProcesses processes)
+        throws IOException {
+      return SwiftCluster.launch(program, port, processes);
+    }
+  },
+
   /** Apache Ozone, with buckets of the layout FILE_SYSTEM_OPTIMIZED. */
   OZONE_FSO(
       Limit.ACCEPTS_ANY_KEY,
@@ -158,8 +186,20 @@ public enum RealS3 {
     NO_MARKER_COPIES,
     /** A listing has {@code a/x} before {@code a-b}, so Cadastre lists directory by directory. */
     LISTS_BY_NAME,
-    /** An empty upload in signed chunks gets XAmzContentSHA256Mismatch. */
+    /** It refuses an upload in signed chunks, at least an empty one. */
     NO_EMPTY_CHUNKED_UPLOADS,
+    /** PutObject ignores or refuses If-None-Match. */
+    NO_CONDITIONAL_CREATES,
+
+    /** An object keeps no tags. */
+    NO_TAGS,
+
+    /** Under load or after a fault, a listing can lag behind the objects. */
+    LATE_LISTINGS,
+
+    /** A listing fails if its prefix ends with U+D7FF. */
+    NO_PREFIX_BEFORE_SURROGATES,
+
     /** CopyObject and CompleteMultipartUpload both ignore If-None-Match. */
     NO_CONDITIONAL_COPIES,
     /** Buckets cannot have versions, or their listings are wrong after a few delete markers. */

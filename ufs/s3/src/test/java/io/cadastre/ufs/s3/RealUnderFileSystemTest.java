@@ -72,6 +72,9 @@ class RealUnderFileSystemTest extends AbstractUnderFileSystemTest {
 
   @Override
   protected boolean canList(String path) {
+    if (kind.has(Limit.NO_PREFIX_BEFORE_SURROGATES) && path.endsWith("\ud7ff")) {
+      return false;
+    }
     return !kind.has(Limit.MIXES_UTF8_AND_UTF16) || path.chars().allMatch(c -> c < 0xe000);
   }
 
@@ -112,6 +115,11 @@ class RealUnderFileSystemTest extends AbstractUnderFileSystemTest {
   void repeatedCreatesOfAnExistingFileAreAllRefused() throws Exception {
     file("same");
     assertThat(atOnce(8, i -> file("same"))).containsOnly(UfsException.Kind.EXISTS);
+  }
+
+  @Override
+  protected boolean createsExclusively() {
+    return !kind.has(Limit.NO_CONDITIONAL_CREATES);
   }
 
   @Override

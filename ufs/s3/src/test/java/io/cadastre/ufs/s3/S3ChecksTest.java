@@ -68,6 +68,10 @@ class S3ChecksTest {
       Checked checked = Checked.of("s3://" + bucket + "/lake", real.options(), Checked.run(true));
       assertThat(checked.failed()).as("%s", checked).isEmpty();
       assertThat(checked.with(Status.OK)).contains("changes", "cleanup");
+      assertThat(checked.get("conditions").detail().contains("two writers"))
+          .isEqualTo(kind.has(Limit.NO_CONDITIONAL_CREATES));
+      assertThat(checked.with(Status.WARNING).contains("consistency"))
+          .isEqualTo(kind.has(Limit.LATE_LISTINGS));
       assertThat(real.client().listObjectsV2(list -> list.bucket(bucket)).contents())
           .allMatch(root -> kind.has(Limit.REAL_DIRECTORIES) && root.key().equals("lake/"));
       assertThat(real.client().listMultipartUploads(list -> list.bucket(bucket)).uploads())
@@ -81,10 +85,12 @@ class S3ChecksTest {
       if (kind.has(Limit.ACCEPTS_ANY_KEY)) {
         return;
       }
-      Map<String, String> wrong = real.options();
-      wrong.put("s3.secret.key", "another-secret");
-      assertThat(Checked.of("s3://" + bucket, wrong, Checked.run(false)).get("connection").remedy())
-          .contains("access key");
+      for (String option : List.of("s3.secret.key", "s3.access.key.id")) {
+        Map<String, String> wrong = real.options();
+        wrong.put(option, "another");
+        Checked refused = Checked.of("s3://" + bucket, wrong, Checked.run(false));
+        assertThat(refused.get("connection").remedy()).as("%s", refused).contains("access key");
+      }
     }
   }
 
@@ -203,16 +209,31 @@ class S3ChecksTest {
     "enforces, on, OK, ''",
     "enforces, auto, WARNING, Set s3.conditions=on",
     "ignores, on, FAILED, Set s3.conditions=auto",
-    "ignores, auto, OK, ''",
-    "ignores, off, OK, ''",
+    "ignores on copies, auto, OK, ''",
     "ignores on copies, on, FAILED, Set s3.conditions=auto",
     "ignores on copies, off, WARNING, Set s3.conditions=auto",
-    "lacks, auto, OK, ''",
     "refuses deletes, auto, FAILED, Set s3.conditions=off",
     "refuses deletes, off, OK, ''"
   })
   void itNamesTheRightValueForConditions(
       String endpoint, String option, Status status, String remedy) {
+    Finding conditions = checkConditions(endpoint, option);
+    assertThat(List.of(conditions.status(), conditions.remedy()))
+        .as("%s", conditions)
+        .containsExactly(status, remedy);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ignores, auto", "ignores, off", "lacks, auto", "lacks, off"})
+  void anEndpointWithoutExclusiveCreatesIsAWarning(String endpoint, String option) {
+    Finding conditions = checkConditions(endpoint, option);
+
+    assertThat(conditions.status()).isEqualTo(Status.WARNING);
+    assertThat(conditions.detail()).contains("two writers can both commit");
+    assertThat(conditions.remedy()).contains("Let no other program write");
+  }
+
+  private Finding checkConditions(String endpoint, String option) {
     if (endpoint.equals("ignores")) {
       server.close();
       server = new MemoryS3(new MemoryBucket(false, 404));
@@ -236,11 +257,23 @@ class S3ChecksTest {
         });
     more.put("s3.conditions", option);
     Finding conditions = check(true).get("conditions");
-    assertThat(List.of(conditions.status(), conditions.remedy()))
-        .as("%s", conditions)
-        .containsExactly(status, remedy);
     assertThat(server.bucket.contents("")).isEmpty();
     assertThat(server.bucket.openUploads()).isEmpty();
+    return conditions;
+  }
+
+  @Test
+  void theLateListingsOfSwiftAreAWarning() {
+    assertThat(check(false).with(Status.WARNING)).doesNotContain("consistency");
+    server.between(
+        (request, store) -> {
+          Answer answer = store.get();
+          Map<String, String> headers = new HashMap<>(answer.headers());
+          headers.put("x-trans-id", "tx1");
+          return new Answer(answer.status(), headers, answer.body());
+        });
+
+    assertThat(check(false).with(Status.WARNING)).contains("consistency");
   }
 
   @Test
@@ -340,6 +373,17 @@ class S3ChecksTest {
                 : store.get());
 
     assertThat(check(true).get("part copy").status()).isEqualTo(Status.WARNING);
+  }
+
+  @Test
+  void anEndpointThatCopiesNoPartOfASmallObjectPasses() {
+    server.between(
+        (request, store) ->
+            request.operation() == BucketOperation.COPY_PART
+                ? Answer.error(400, "InvalidRequest")
+                : store.get());
+
+    assertThat(check(true).get("part copy").status()).isEqualTo(Status.SKIPPED);
   }
 
   @Test

@@ -23,8 +23,11 @@ import software.amazon.awssdk.services.s3.S3Client;
 /** An s3proxy of this process over objects in memory, with one bucket. Speaks real HTTP. */
 public final class S3Server implements AutoCloseable {
   public static final String BUCKET = "bucket";
-  public static final String KEY_ID = "local-identity";
-  public static final String SECRET = "local-credential";
+
+  // Garage accepts only keys of this form.
+  public static final String KEY_ID = "GK" + "0".repeat(24);
+  public static final String SECRET = "1".repeat(64);
+
   static final String PASSWORD = "changeit";
 
   /** The order that S3 promises. */

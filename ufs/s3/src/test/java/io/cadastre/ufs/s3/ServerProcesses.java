@@ -1,7 +1,12 @@
 package io.cadastre.ufs.s3;
 
+import static org.awaitility.Awaitility.await;
+
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,6 +74,22 @@ final class ServerProcesses implements AutoCloseable {
       throw new InterruptedIOException(program.toString());
     }
     return read(logs.remove(process));
+  }
+
+  /** Waits until a process accepts connections on a loopback port. */
+  void awaitPort(int port) throws IOException {
+    await().atMost(TIMEOUT).until(() -> !areAlive() || accepts(port));
+    if (!areAlive()) {
+      throw new IOException("A process has ended" + logTails());
+    }
+  }
+
+  private static boolean accepts(int port) throws IOException {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      return socket.isConnected();
+    } catch (ConnectException e) {
+      return false;
+    }
   }
 
   boolean areAlive() {

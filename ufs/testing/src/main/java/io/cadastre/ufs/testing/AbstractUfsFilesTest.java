@@ -2,6 +2,7 @@ package io.cadastre.ufs.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsException;
@@ -162,8 +163,14 @@ public abstract class AbstractUfsFilesTest {
     assertThat(list("d")).containsExactly(new Entry("f", false, 5, 0));
   }
 
+  /** False for a bucket that does not enforce If-None-Match on PutObject. */
+  protected boolean createsExclusively() {
+    return true;
+  }
+
   @Test
   void oneOfManyMakesAFileAndItIsThatOnes() throws Exception {
+    assumeTrue(createsExclusively(), "the store cannot make a create conditional");
     int makers = 8;
     ExecutorService pool = Executors.newFixedThreadPool(makers);
     try {

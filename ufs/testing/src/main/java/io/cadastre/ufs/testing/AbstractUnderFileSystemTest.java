@@ -331,7 +331,7 @@ public abstract class AbstractUnderFileSystemTest {
     return 100;
   }
 
-  /** False for the names that a store cannot list next to characters above U+FFFF. */
+  /** False for the names that a store cannot list, at least next to characters above U+FFFF. */
   protected boolean canList(String path) {
     return true;
   }
@@ -608,8 +608,14 @@ public abstract class AbstractUnderFileSystemTest {
     }
   }
 
+  /** False for a bucket that does not enforce If-None-Match on PutObject. */
+  protected boolean createsExclusively() {
+    return true;
+  }
+
   @Test
   void onlyOneOfManyCreatesTheSame() throws Exception {
+    assumeTrue(createsExclusively(), "the store cannot make a create conditional");
     List<Kind> outcomes = atOnce(8, i -> file("same"));
     assertThat(outcomes).filteredOn(kind -> kind == null).hasSize(1);
     assertThat(outcomes)

@@ -1,6 +1,7 @@
 package io.cadastre.ufs.s3.check;
 
 import io.cadastre.ufs.s3.EndpointFeature;
+import io.cadastre.ufs.s3.GoogleWrites;
 import io.cadastre.ufs.s3.RequestStamp;
 import io.cadastre.ufs.s3.S3Bucket;
 import io.cadastre.ufs.s3.S3Errors;
@@ -16,6 +17,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.model.MetadataDirective;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
@@ -85,7 +87,7 @@ final class ConditionCheck {
       seen.computeIfAbsent(Outcome.IGNORES, unused -> new ArrayList<>())
           .add("new metadata in CopyObject");
     }
-    boolean some = seen.remove(Outcome.ENFORCES) != null;
+    List<String> enforced = Objects.requireNonNullElse(seen.remove(Outcome.ENFORCES), List.of());
     S3Options options = bucket.options();
     if (seen.isEmpty()) {
       String detail = "The endpoint enforces all conditions";
@@ -104,7 +106,12 @@ final class ConditionCheck {
     if (options.conditionsHold() || (autoFails && !off)) {
       return Finding.failed(detail, set(right));
     }
-    return off && some && right.equals("auto")
+    if (!enforced.contains(Condition.CREATE.text)) {
+      return Finding.warning(
+          detail + ". So " + GoogleWrites.LOSSES,
+          "Let no other program write these paths, or make the mount read-only");
+    }
+    return off && right.equals("auto")
         ? Finding.warning(detail + ", but enforces the other conditions", set(right))
         : Finding.ok(
             detail + ", so " + S3Options.CONDITIONS + "=" + (off ? "off" : "auto") + " is right");

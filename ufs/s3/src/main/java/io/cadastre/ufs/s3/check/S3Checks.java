@@ -32,6 +32,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.http.SdkHttpResponse;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
@@ -50,6 +51,11 @@ public final class S3Checks {
           "InvalidToken",
           "InvalidTokenId",
           "TokenRefreshRequired");
+
+  /** Garage sends the code AccessDenied with these texts. */
+  private static final Pattern WRONG_KEY_OF_GARAGE =
+      Pattern.compile("Forbidden: (Invalid signature|No such key)");
+
   private static final Set<String> WRONG_REGION =
       Set.of(
           "PermanentRedirect",
@@ -69,6 +75,14 @@ public final class S3Checks {
 
   /** The check for replicas reads this many of the newest objects, and as many others. */
   private static final int REPLICA_SAMPLES = 5;
+
+  /** No request can reveal this, because an idle Swift updates its listings immediately. */
+  private static final Finding LATE_LISTINGS =
+      Finding.warning(
+          "Under load or after a fault, OpenStack Swift's listings lag behind its objects. A sync"
+              + " can then drop a new file with its owner and mode, and the rename or delete of a"
+              + " directory can leave new files behind",
+          "Make the mount read-only, and give it a sync interval or a schedule");
 
   private final S3Bucket bucket;
   private final UnderFileSystem store;
@@ -101,6 +115,9 @@ public final class S3Checks {
     run.require(S3Permission.LIST.action, deadline -> listing());
     if (bucket.google().applies()) {
       run.require("writes", deadline -> bucket.google().finding(run.request().writable()));
+    }
+    if (response != null && S3Bucket.isSwift(response)) {
+      run.check("consistency", deadline -> LATE_LISTINGS);
     }
     CommonChecks.root(store, run);
     run.check("listing", deadline -> new PlainListing(bucket, deadline).compare(store, ""));
@@ -195,7 +212,8 @@ public final class S3Checks {
     } catch (UfsException e) {
       refusal = e;
       if (e.getMessage().contains(S3Credentials.FAILED)
-          || WRONG_CREDENTIALS.contains(S3Errors.code(e))) {
+          || WRONG_CREDENTIALS.contains(S3Errors.code(e))
+          || WRONG_KEY_OF_GARAGE.matcher(e.getMessage()).find()) {
         return Finding.failed(
             e.getMessage(),
             "Correct the mount's access key or profile, or the credentials of the masters' host");
@@ -342,6 +360,9 @@ public final class S3Checks {
           .copyPart(source, upload, 1, deadline);
       return Finding.ok("The endpoint copies in parts; the speed of large copies is not checked");
     } catch (UfsException e) {
+      if (S3Errors.isSmallPartRefused(e, bucket.options())) {
+        return Finding.skipped("The endpoint copies no part of a small object: " + e.getMessage());
+      }
       if (e.kind() != Kind.UNSUPPORTED && !S3Errors.isInvalidArgument(e)) {
         throw e;
       }

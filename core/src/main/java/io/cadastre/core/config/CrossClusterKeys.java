@@ -45,7 +45,7 @@ public interface CrossClusterKeys {
               "cadastre.master.cross.cluster.subscribers.max",
               ValueTypes.integer(1, 10_000, "clusters"))
           .formerly("cadastre.master.clusters.followers.max")
-          .defaultValue("64")
+          .defaultValue("512")
           .doc(
               "The maximum number of peer clusters that read changes from this master"
                   + " concurrently. Further ones use another master.");

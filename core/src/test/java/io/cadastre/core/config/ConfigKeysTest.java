@@ -91,7 +91,7 @@ class ConfigKeysTest {
       cadastre.master.ufs.changes.ttl = 7d
       cadastre.master.cross.cluster.silence = 10s
       cadastre.master.cross.cluster.silent.sync.interval = -1
-      cadastre.master.cross.cluster.subscribers.max = 64
+      cadastre.master.cross.cluster.subscribers.max = 512
       cadastre.master.file.incomplete.ttl = 24h
       cadastre.master.file.incomplete.scan.interval = 10m
       cadastre.master.reclaim.entries.per.second = 100000

@@ -47,7 +47,8 @@ record ClusterParts(
     engine.addListener(source::applied);
     metrics.gauge(MetricNames.CLUSTERS_KEPT, () -> kept(engine));
     ClusterRegistryUpdater registry =
-        new ClusterRegistryUpdater(links, journaling.journal()::membership);
+        new ClusterRegistryUpdater(
+            links, journaling.journal()::membership, ClusterRegistryUpdater.NEW_THREADS);
     Following following =
         new Following(
             links,

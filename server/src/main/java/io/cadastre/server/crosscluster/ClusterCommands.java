@@ -260,15 +260,7 @@ public final class ClusterCommands {
 
   /** Tells the others without waiting for the next time. */
   private String toldNow(Leadership leadership) {
-    ClusterRegistry registry = ClusterRegistryUpdater.registry(leadership);
-    List<String> missed = new ArrayList<>();
-    for (Peer peer : registry.others()) {
-      try {
-        registryUpdater.tell(registry, peer.getEntry());
-      } catch (MetadataException e) {
-        missed.add(peer.getEntry().getName());
-      }
-    }
+    List<String> missed = registryUpdater.exchangeWithAll(leadership);
     return missed.isEmpty()
         ? ""
         : "These clusters could not be reached and have not been notified yet: " + missed;

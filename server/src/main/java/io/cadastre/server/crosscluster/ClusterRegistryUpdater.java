@@ -5,6 +5,7 @@ import io.cadastre.core.api.proto.ExchangeRequest;
 import io.cadastre.core.api.proto.ExchangeResult;
 import io.cadastre.core.config.HostPort;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.thread.Threads;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.raft.Membership;
 import io.cadastre.journal.record.Records;
@@ -16,10 +17,14 @@ import io.cadastre.server.transaction.LeaderTask;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.MetadataExceptions;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -32,27 +37,47 @@ import org.slf4j.LoggerFactory;
  * Keeps this cluster's entry in the {@link ClusterRegistry} up to date with its mounts and master
  * addresses, and exchanges the registry with the peer clusters. It runs in the background on the
  * leader, so a mount never waits for a peer cluster.
+ *
+ * <p>Only a change of this cluster's own entry is sent to every peer. A regular exchange with one
+ * random peer brings the entries of clusters that cannot reach this one.
  */
 public final class ClusterRegistryUpdater implements LeaderTask {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterRegistryUpdater.class);
   private static final long PERIOD_MILLIS = 500;
-  private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(30);
-  private static final long AFTER_FAILURE_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long GOSSIP_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /** A peer that hangs then delays no other. */
+  public static final Executor NEW_THREADS =
+      task -> Threads.daemon("cluster-exchange", task).start();
 
   private final ClusterCalls calls;
   private final Supplier<Membership> members;
-  private final Map<String, Told> told = new HashMap<>();
+  private final Executor executor;
+  private final Map<String, Exchange> exchanges = new HashMap<>();
   private final Lock updating = new ReentrantLock();
+  private long gossipedNanos = System.nanoTime();
 
   /**
-   * The entries last sent to a cluster (none after a failure), and when to send again even if
-   * nothing has changed.
+   * The latest background exchange with a peer.
+   *
+   * @param own this cluster's entry in the request
    */
-  private record Told(List<ClusterEntry> registry, long againNanos) {}
+  private record Exchange(PutPeer own, long startNanos, CompletableFuture<Boolean> succeeded) {
+    boolean isDue(PutPeer current, long now) {
+      return succeeded.isDone()
+          && (succeeded.join() ? !own.equals(current) : now - startNanos >= RETRY_NANOS);
+    }
+  }
 
-  public ClusterRegistryUpdater(ClusterCalls calls, Supplier<Membership> members) {
+  /**
+   * @param executor runs each exchange
+   */
+  public ClusterRegistryUpdater(
+      ClusterCalls calls, Supplier<Membership> members, Executor executor) {
     this.calls = calls;
     this.members = members;
+    this.executor = executor;
   }
 
   @Override
@@ -64,12 +89,7 @@ public final class ClusterRegistryUpdater implements LeaderTask {
   public long runOnce(Leadership leadership) throws InterruptedException {
     update(leadership, current -> refreshOwnEntry(leadership, current));
     ClusterRegistry registry = registry(leadership);
-    if (registry.own().isEmpty()) {
-      return PERIOD_MILLIS;
-    }
-    for (Peer peer : registry.others()) {
-      exchangeIfDue(leadership, registry, peer.getEntry());
-    }
+    registry.own().ifPresent(own -> startDueExchanges(leadership, registry, own));
     return PERIOD_MILLIS;
   }
 
@@ -134,40 +154,83 @@ public final class ClusterRegistryUpdater implements LeaderTask {
             .build();
   }
 
-  private void exchangeIfDue(Leadership leadership, ClusterRegistry registry, PutPeer peer)
-      throws InterruptedException {
-    Told last = told.get(peer.getClusterId());
-    List<ClusterEntry> entries = registry.toProto();
+  private void startDueExchanges(Leadership leadership, ClusterRegistry registry, PutPeer own) {
+    List<Peer> peers = registry.others();
     long now = System.nanoTime();
-    if (last != null && last.registry().equals(entries) && now - last.againNanos() < 0) {
-      return;
+    int gossip = -1;
+    if (!peers.isEmpty() && now - gossipedNanos >= GOSSIP_NANOS) {
+      gossip = ThreadLocalRandom.current().nextInt(peers.size());
+      gossipedNanos = now;
     }
-    if (last != null && last.registry().isEmpty() && now - last.againNanos() < 0) {
-      return;
-    }
-    try {
-      merge(leadership, tell(registry, peer).getClustersList());
-      told.put(peer.getClusterId(), new Told(entries, System.nanoTime() + AGAIN_NANOS));
-    } catch (MetadataException e) {
-      LOG.debug(
-          "Cannot send the list of peer clusters to cluster {}: {}",
-          peer.getName(),
-          e.getMessage());
-      told.put(peer.getClusterId(), new Told(List.of(), System.nanoTime() + AFTER_FAILURE_NANOS));
+    ExchangeRequest request = requestOf(registry);
+    for (int i = 0; i < peers.size(); i++) {
+      PutPeer peer = peers.get(i).getEntry();
+      Exchange last = exchanges.get(peer.getClusterId());
+      if (last == null || last.isDue(own, now) || (i == gossip && last.succeeded().isDone())) {
+        exchanges.put(
+            peer.getClusterId(), new Exchange(own, now, start(leadership, request, peer)));
+      }
     }
   }
 
   /**
-   * Sends the registry to a peer cluster.
+   * Exchanges the registry with all peer clusters at once, and waits for them.
    *
-   * @return the peer cluster's registry
+   * @return the names of those that have not received it
+   */
+  List<String> exchangeWithAll(Leadership leadership) {
+    ClusterRegistry registry = registry(leadership);
+    ExchangeRequest request = requestOf(registry);
+    Map<PutPeer, CompletableFuture<Boolean>> started = new LinkedHashMap<>();
+    for (Peer peer : registry.others()) {
+      started.put(peer.getEntry(), start(leadership, request, peer.getEntry()));
+    }
+    return started.keySet().stream()
+        .filter(peer -> !started.get(peer).join())
+        .map(PutPeer::getName)
+        .toList();
+  }
+
+  private static ExchangeRequest requestOf(ClusterRegistry registry) {
+    return ExchangeRequest.newBuilder()
+        .setClusterId(registry.ownId())
+        .addAllClusters(registry.toProto())
+        .build();
+  }
+
+  /** The future never fails. It says whether both clusters have the other's entries. */
+  private CompletableFuture<Boolean> start(
+      Leadership leadership, ExchangeRequest request, PutPeer peer) {
+    CompletableFuture<Boolean> succeeded = new CompletableFuture<>();
+    executor.execute(
+        () -> {
+          try {
+            merge(leadership, send(request, peer).getClustersList());
+            succeeded.complete(true);
+          } catch (MetadataException e) {
+            LOG.debug(
+                "Cannot exchange the list of peer clusters with cluster {}: {}",
+                peer.getName(),
+                e.getMessage());
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+          } finally {
+            succeeded.complete(false);
+          }
+        });
+    return succeeded;
+  }
+
+  /**
+   * Returns the peer cluster's registry.
+   *
    * @throws MetadataException if none of its masters accepts the request
    */
-  ExchangeResult tell(ClusterRegistry registry, PutPeer peer) {
+  private ExchangeResult send(ExchangeRequest request, PutPeer peer) {
     MetadataException trouble = MetadataException.invalid("cluster", "it has no masters");
     for (String address : peer.getAddressesList()) {
       try {
-        ExchangeResult result = tell(address, registry);
+        ExchangeResult result = sendToLeader(request, address);
         if (result.getClusterId().equals(peer.getClusterId())) {
           return result;
         }
@@ -179,16 +242,8 @@ public final class ClusterRegistryUpdater implements LeaderTask {
     throw trouble;
   }
 
-  /**
-   * Sends the registry to the master at this address, and then to its leader if that is another
-   * master.
-   */
-  ExchangeResult tell(String address, ClusterRegistry registry) {
-    ExchangeRequest request =
-        ExchangeRequest.newBuilder()
-            .setClusterId(registry.ownId())
-            .addAllClusters(registry.toProto())
-            .build();
+  /** The master at this address names its leader, if that is another master. */
+  private ExchangeResult sendToLeader(ExchangeRequest request, String address) {
     ExchangeResult result = calls.exchange(address, request);
     return result.getLeader().isEmpty() || result.getLeader().equals(address)
         ? result

@@ -15,6 +15,7 @@ import io.cadastre.journal.record.proto.PutPeer;
 import io.cadastre.journal.record.proto.PutPosition;
 import io.cadastre.journal.record.proto.StoreChanged;
 import io.cadastre.server.effects.ChangedPlaces;
+import io.cadastre.server.effects.SharedPlaces;
 import io.cadastre.server.sync.event.InvalidationWriter;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.ufs.spi.StorePlace;
@@ -141,10 +142,10 @@ final class PeerFollower implements Runnable {
     String ownId;
     List<StorePlace> places;
     try (AppliedView view = leadership.view()) {
-      ClusterRegistry registry = ClusterRegistry.of(view);
-      ownId = registry.ownId();
+      ownId = view.clusterId();
       places = Places.topmost(Places.mounted(view).values());
-      Optional<Peer> row = registry.peer(peerId).filter(found -> !found.getEntry().getLeft());
+      Optional<Peer> row =
+          SharedPlaces.cluster(view, peerId).filter(found -> !found.getEntry().getLeft());
       if (row.isEmpty() || row.get().getEntry().getAddressesCount() == 0) {
         return false;
       }

@@ -8,6 +8,7 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.Peer;
 import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.store.Family;
+import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.ufs.spi.StorePlace;
 import java.util.ArrayList;
@@ -55,11 +56,23 @@ public final class SharedPlaces {
     List<Peer> peers = new ArrayList<>();
     try (RowCursor rows = view.scan(Family.PEERS, new byte[0], null)) {
       for (; rows.valid(); rows.next()) {
-        peers.add(Peer.parseFrom(rows.value()));
+        peers.add(parse(rows.value()));
       }
+    }
+    return peers;
+  }
+
+  /** One row of the cluster registry. */
+  public static Optional<Peer> cluster(AppliedView view, String clusterId) {
+    return Optional.ofNullable(view.get(Family.PEERS, KeyLayout.peer(clusterId)))
+        .map(SharedPlaces::parse);
+  }
+
+  private static Peer parse(byte[] row) {
+    try {
+      return Peer.parseFrom(row);
     } catch (InvalidProtocolBufferException e) {
       throw new MetadataException(ErrorCode.CORRUPT, "A stored peer cluster cannot be parsed", e);
     }
-    return peers;
   }
 }

@@ -302,7 +302,7 @@ class PeerFollowerTest {
   }
 
   private CompletableFuture<?> awaitFutureChange(Following following) {
-    ClusterRegistryUpdater updater = new ClusterRegistryUpdater(other, () -> null);
+    ClusterRegistryUpdater updater = new ClusterRegistryUpdater(other, () -> null, Runnable::run);
     return new ClusterCommands(one::leadership, one.engine(), other, updater, following)
         .await(
             AwaitCluster.newBuilder()

@@ -35,7 +35,8 @@ class RegistryChangesTest {
 
   private final FakePeer peer = new FakePeer();
   private volatile int clientPort = 2;
-  private final ClusterRegistryUpdater updater = new ClusterRegistryUpdater(peer, this::members);
+  private final ClusterRegistryUpdater updater =
+      new ClusterRegistryUpdater(peer, this::members, Runnable::run);
   private LeadershipOfOne one;
   private ClusterCommands commands;
 

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -31,13 +32,14 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The load of clusters-agree and its like: writers that change one store through two clusters, in
- * the same directories and partly under the same names; then, when all is quiet, what each cluster
- * lists once it knows all that the other has changed, compared with a walk of the store.
+ * The load of clusters-agree and similar checks. Writers change one store through several clusters,
+ * in the same directories and partly under the same names. Once each cluster has received the
+ * others' changes, its listing is compared with a walk of the store.
  *
  * <p>Arguments: `change STORE END SEED MASTERS MOUNT ...`, until there is a file END, or, if that
- * is a number, so many changes as fast as can be; or `compare STORE MASTERS MOUNT MASTERS MOUNT`.
- * Prints `name value` lines, and lines that begin with WRONG.
+ * is a number, so many changes as fast as possible; `compare STORE MASTERS MOUNT ...`; or `delay
+ * STORE COUNT MASTERS MOUNT MASTERS MOUNT`, which needs the directory STORE/timed. Prints `name
+ * value` lines, and lines that begin with WRONG.
  */
 public final class Neighbours {
   private static final int WRITERS = 4;
@@ -49,6 +51,7 @@ public final class Neighbours {
   /** With two clusters that makes some 100 changes a second. */
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
   private static final int SHOWN = 20;
 
   private final Path store;
@@ -63,10 +66,10 @@ public final class Neighbours {
 
   public static void main(String[] args) throws Exception {
     Neighbours all = new Neighbours(Path.of(args[1]));
-    if (args[0].equals("change")) {
-      all.change(args);
-    } else {
-      all.compare(args);
+    switch (args[0]) {
+      case "change" -> all.change(args);
+      case "delay" -> delay(args);
+      default -> all.compare(args);
     }
     all.wrong.stream().limit(SHOWN).forEach(text -> System.out.println("WRONG " + text));
     System.exit(all.wrong.isEmpty() ? 0 : 1);
@@ -162,19 +165,46 @@ public final class Neighbours {
     }
   }
 
+  /** Times changes of a mode in the first cluster, until a read in the second shows each. */
+  private static void delay(String[] args) {
+    long[] micros = new long[Integer.parseInt(args[2])];
+    try (MetadataClient changing = client(args[3]);
+        MetadataClient reading = client(args[5])) {
+      for (int i = 0; i < micros.length; i++) {
+        int mode = 0700 | (i % 0100);
+        long begin = System.nanoTime();
+        changing.setAttributes(args[4] + "/timed", AttributeChanges.NONE.mode(mode));
+        while (reading.getStatus(args[6] + "/timed").value().getMode() != mode) {
+          if (System.nanoTime() - begin > PATIENCE_NANOS) {
+            throw new IllegalStateException("Change " + i + " has not arrived");
+          }
+          LockSupport.parkNanos(POLL_NANOS);
+        }
+        micros[i] = (System.nanoTime() - begin) / 1_000;
+      }
+    }
+    Arrays.sort(micros);
+    System.out.println("median-micros " + micros[micros.length / 2]);
+    System.out.println("p99-micros " + micros[micros.length * 99 / 100]);
+  }
+
   // What is there afterwards.
 
   private void compare(String[] args) throws IOException {
-    try (MetadataClient one = client(args[2]);
-        MetadataClient two = client(args[4])) {
-      long begin = System.nanoTime();
-      caughtUp(one, two);
-      caughtUp(two, one);
-      System.out.println("caught-up-millis " + (System.nanoTime() - begin) / 1_000_000);
-      Map<String, String> there = walked();
-      compare(one, args[3], there);
-      compare(two, args[5], there);
+    Map<String, MetadataClient> byMount = new TreeMap<>();
+    for (int i = 2; i < args.length; i += 2) {
+      byMount.put(args[i + 1], client(args[i]));
     }
+    long begin = System.nanoTime();
+    byMount.forEach(
+        (mount, changing) ->
+            byMount.keySet().stream()
+                .filter(other -> !other.equals(mount))
+                .forEach(other -> caughtUp(changing, byMount.get(other))));
+    System.out.println("caught-up-millis " + (System.nanoTime() - begin) / 1_000_000);
+    Map<String, String> there = walked();
+    byMount.forEach((mount, client) -> compare(client, mount, there));
+    byMount.values().forEach(MetadataClient::close);
   }
 
   /** Waits until the second one knows what the first one has changed. */

@@ -1,5 +1,9 @@
 package io.cadastre.core.config;
 
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
 /** Generates the reference page of all keys. {@code ConfigReferenceTest} writes it. */
 final class ConfigReference {
   private static final String HEAD =
@@ -11,6 +15,24 @@ final class ConfigReference {
       Masters and the command line read one properties file, `conf/cadastre-site.properties`. Start from
       `conf/cadastre-site.properties.template`. `-Dkey=value` on the command line overrides the file. An unknown key, an invalid value
       and a key that is set twice are refused at start, each with its line number.
+
+      ## The keys to set first
+
+      Most clusters need only these. The defaults of all others suit most loads, and those of the
+      [pools and caches](#appendix-pools-caches-and-queues) rarely need a change.
+
+      | key | set it to |
+      |---|---|
+      | `cadastre.cluster.members` | the name, host and ports of each master |
+      | `cadastre.master.name` | this master's name in that list |
+      | `cadastre.master.storage.dir` | a directory on a local SSD |
+      | `cadastre.master.bind.address` | an address that the other hosts reach |
+      | `cadastre.security.authentication` | [the ways in which callers authenticate](../operating/security.md) |
+      | `cadastre.tls.certificate`, `cadastre.tls.key`, `cadastre.tls.ca` | the files that `cadastre security init` creates |
+      | `cadastre.security.superuser` | the administrator's user name |
+      | `cadastre.master.backup.repository` | the location of [scheduled backups](../operating/backup.md) |
+      | `cadastre.user.file.metadata.sync.interval` | the time after which a read [checks the store again](../concepts/sync.md) |
+      | `cadastre.masters` | on clients, the host and client port of each master |
 
       ## Scopes
 
@@ -65,17 +87,26 @@ final class ConfigReference {
       |---|---|
       """;
 
+  /** The names of the keys that size a pool, cache, buffer, batch or queue. */
+  private static final Pattern SIZE =
+      Pattern.compile(
+          "\\.(pool\\.size|threads|cache|buffer|batch|journal\\.queue|in\\.memory|in\\.flight|sort\\.memory"
+              + "|spill\\.max|max\\.wal|open\\.files|page\\.entries|views\\.max)\\b");
+
   private ConfigReference() {}
 
   /** The whole page, in Markdown. */
   static String page() {
     StringBuilder page = new StringBuilder(HEAD);
     for (Class<?> section : ConfigKeys.sections()) {
-      page.append("\n## ").append(section.getAnnotation(ConfigSection.class).value());
-      page.append("\n\n| key | default | unit, range | scope | description |\n");
-      page.append("|---|---|---|---|---|\n");
-      ConfigKeys.declaredIn(section).forEach(key -> page.append(row(key)));
+      String title = section.getAnnotation(ConfigSection.class).value();
+      page.append(
+          section(title, ConfigKeys.declaredIn(section).stream().filter(key -> !isSize(key))));
     }
+    page.append(
+        section(
+            "Appendix: pools, caches and queues",
+            ConfigKeys.all().stream().filter(ConfigReference::isSize)));
     page.append(RENAMED);
     for (ConfigKey<?> key : ConfigKeys.all()) {
       for (String former : key.formerNames()) {
@@ -83,6 +114,18 @@ final class ConfigReference {
       }
     }
     return page.toString();
+  }
+
+  private static boolean isSize(ConfigKey<?> key) {
+    return SIZE.matcher(key.name()).find();
+  }
+
+  /** Empty if there are no keys. */
+  private static String section(String title, Stream<ConfigKey<?>> keys) {
+    String rows = keys.map(ConfigReference::row).collect(Collectors.joining());
+    String columns =
+        "| key | default | unit, range | scope | description |\n|---|---|---|---|---|\n";
+    return rows.isEmpty() ? "" : "\n## " + title + "\n\n" + columns + rows;
   }
 
   private static String row(ConfigKey<?> key) {

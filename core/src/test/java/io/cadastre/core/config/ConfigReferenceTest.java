@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 class ConfigReferenceTest {
@@ -19,6 +20,18 @@ class ConfigReferenceTest {
     assertThat(Files.readString(PAGE))
         .as("%s is out of date; run this test with -Dcadastre.docs.write=true", PAGE)
         .isEqualTo(ConfigReference.page());
+  }
+
+  @Test
+  void theKeysToSetFirstExist() {
+    String first = ConfigReference.page().split("\n## ", -1)[1];
+    assertThat(
+            Pattern.compile("`(cadastre\\.[a-z.]+)`")
+                .matcher(first)
+                .results()
+                .map(key -> key.group(1)))
+        .isNotEmpty()
+        .isSubsetOf(ConfigKeys.all().stream().map(ConfigKey::name).toList());
   }
 
   @Test

@@ -56,6 +56,14 @@ class MonitoringFilesTest {
   }
 
   @Test
+  void theManualNamesTheCriticalAlertsAsThoseThatPage() throws IOException {
+    String critical = "(?s)- alert: (\\w+)(?:(?!- alert:).)*?severity: critical";
+    assertThat(find(Path.of("../docs/operating/alerts.md"), "\\| \\[(Cadastre\\w+)]"))
+        .isNotEmpty()
+        .isEqualTo(find(FILES.resolve("alerts.yml"), critical));
+  }
+
+  @Test
   void everyAlertFiresInATestAndLinksToItsOwnSection() throws IOException {
     List<String> alerts = find(FILES.resolve("alerts.yml"), "- alert: (\\w+)");
     assertThat(alerts)

@@ -12,6 +12,30 @@ declare -A RENAMED=(
   [sync-6]=reads-during-sync [sync-7]=killed-load [sync-8]=failing-stores [sync-9]=installed-stores
   [model]=simulation
 )
+# Measurements of earlier releases, each with the one that covers it. The empty name is the default suite.
+declare -A REPLACED=(
+  [operations]='' [throughput]='' [read-price]='' [secure-rates]='' [top]='' [restart]=large-lake [backup-rates]=large-lake
+  [local-load]=large-load [slow-listings]=large-load [s3-load]=planning [uneven-lake]=large-lake
+)
+
+# If this measurement was replaced, runs its successor with the options that all measurements share, and does not return.
+exec_if_replaced() { # name, arguments...
+  [ -n "${REPLACED[${1:-none}]+set}" ] || return 0
+  local old=$1 kept=(${REPLACED[$1]:+"${REPLACED[$1]}"}) ignored=()
+  shift
+  while [ $# -gt 0 ]; do
+    case $1 in
+      --small | --quick) if [ -n "${REPLACED[$old]}" ]; then kept+=(--small); else kept+=(--quick); fi ;;
+      -h | --help) kept+=(--help) ;;
+      --base-port) kept+=("${@:1:2}"); shift ;;
+      *) ignored+=("$1") ;;
+    esac
+    shift || break
+  done
+  echo "The measurement '$old' was replaced. Running: scripts/bench ${kept[*]}${ignored[*]:+ (ignored: ${ignored[*]})}" >&2
+  exec "$ROOT/scripts/bench" "${kept[@]}"
+}
+
 current_name() { echo "${RENAMED[${1:-none}]:-$1}"; }
 
 names_in() { (cd "$1" && printf '%s\n' *); } # directory

@@ -1,5 +1,5 @@
 # Shared by the checks and measurements that are shell scripts; source it. It provides $NAME; $WORK, an empty directory that is removed
-# at the end together with the cluster in it; $PORT, the first of 100 reserved ports; and `check`, `target` and `verdict`.
+# at the end together with the cluster in it; $PORT, the first of 100 reserved ports; and `check` and `verdict`.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 reserve_ports
 NAME=${0##*/} bad=0
@@ -140,13 +140,6 @@ check() { # what, command...
   local what=$1
   shift
   if "$@"; then echo "  ok    $what"; else echo "  WRONG $what"; bad=$((bad + 1)); fi
-}
-
-# A figure that depends on the host, compared with its target. It does not affect the verdict.
-target() { # what, command...
-  local what=$1
-  shift
-  if "$@"; then echo "  met    $what"; else echo "  missed $what"; fi
 }
 
 # After `build_checks` Maven must leave the main code alone: other checks may be running it.

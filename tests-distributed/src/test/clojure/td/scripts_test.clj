@@ -25,7 +25,7 @@
       (doseq [built ["dist/target/installation/cadastre-1/bin/cadastre" "bench/target/cadastre-bench-1.jar"
                      "tests-distributed/target/cadastre-tests-distributed-1.jar"]]
         (write! root built ""))
-      (doseq [[path body] (merge {"bench/measurements/throughput" "echo measured \"$@\""} scripts)]
+      (doseq [[path body] (merge {"bench/measurements/planning" "echo measured \"$@\""} scripts)]
         (write! root path (str "#!/usr/bin/env bash\n# Summary.\n" body "\n")))
       (f root)
       (finally (sh! "rm" "-rf" root)))))
@@ -51,7 +51,7 @@
   (with-scripts (checks "leader-kills" "")
     (fn [root]
       (doseq [[command typed meant] [["check" "leader-kils" "scripts/check leader-kills"]
-                                     ["check" "throughput" "scripts/bench throughput"]
+                                     ["check" "planning" "scripts/bench planning"]
                                      ["bench" "kills" "scripts/check leader-kills"]]
               :let [[code out] (sh (str root "/scripts/" command) typed)]]
         (is (= 2 code))
@@ -66,7 +66,7 @@
   (let [paths (for [directory ["tests-distributed/checks" "bench/measurements"]
                     name (.list (io/file checkout directory))]
                 (str directory "/" name))]
-    (with-scripts (zipmap paths (repeat "echo \"${0##*/}\" \"$@\"; exit 77"))
+    (with-scripts (zipmap (cons "scripts/bench" paths) (repeat "echo \"${0##*/}\" \"$@\"; exit 77"))
       (fn [root]
         (let [run #(sh (str root "/scripts/prove/" %) "--seed" 7)
               names (remove #(or (= "dispatcher" %) (not (.isFile (io/file root "scripts/prove" %))) (str/includes? % "."))
@@ -74,4 +74,7 @@
           (is (= 72 (count names)))
           (is (= [] (remove #(= 77 (first (run %))) names)))
           (is (= [[77 "leader-kills --seed 7\n"] [77 "large-load --seed 7\n"] [77 "simulation --seed 7\n"]]
-                 (map run ["foundation-2" "sync-3" "model"]))))))))
+                 (map run ["foundation-2" "sync-3" "model"])))
+          (is (= [77 (str "The measurement 'restart' was replaced. Running: scripts/bench large-lake --small (ignored: --seed 7)\n"
+                          "bench large-lake --small\n")]
+                 (sh (str root "/scripts/prove/foundation-5") "--seed" 7 "--small"))))))))

@@ -46,7 +46,6 @@ import picocli.CommandLine.Command;
  */
 @Command(name = "any-moment")
 public final class AnyMomentCheck extends Proof {
-  private static final long TARGET_LOSS_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final Duration HANG = Duration.ofMinutes(10);
   private static final int RENAMED_BEHIND = 4_000;
 
@@ -242,11 +241,7 @@ public final class AnyMomentCheck extends Proof {
         archived);
     int kept = (int) acknowledged.stream().filter(one -> one.stateIndex() <= restored).count();
     long lostNanos = kept == acknowledged.size() ? 0 : killed - acknowledged.get(kept).nanos();
-    verdict.target(
-        lostNanos <= TARGET_LOSS_NANOS,
-        "the last %.1f s were lost (at most %.0f s)",
-        lostNanos / 1e9,
-        TARGET_LOSS_NANOS / 1e9);
+    verdict.note("the last %.1f s were lost", lostNanos / 1e9);
     cluster.start();
     try (MetadataClient client = BenchSession.client(cluster)) {
       cluster.awaitServing(client);

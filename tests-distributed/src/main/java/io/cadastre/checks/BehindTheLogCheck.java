@@ -49,7 +49,6 @@ public final class BehindTheLogCheck extends Proof {
   /** A wait fails after this long without progress. */
   private static final Duration STALL = Duration.ofMinutes(10);
 
-  private static final double BACK_SECONDS = 60;
   private static final long PAUSE_MILLIS = 100;
   private static final int CALLERS = 16;
   private static final int BATCH = 100;
@@ -116,7 +115,8 @@ public final class BehindTheLogCheck extends Proof {
       files = small() ? 50_000 : 1_000_000;
     }
     Workspace workspace = session.workspace((int) Math.max(1, files / 1_000));
-    session.measure("create", workspace.createFiles(files), CALLERS, BATCH, UNLIMITED);
+    AsyncLoad.run(session.client(), workspace.createFiles(files), CALLERS, BATCH, UNLIMITED)
+        .orThrow();
     source = workspace.setAttributes(files);
     String leader = cluster.leader(session.client());
     away = cluster.names().stream().filter(name -> !name.equals(leader)).findFirst().orElseThrow();
@@ -197,14 +197,9 @@ public final class BehindTheLogCheck extends Proof {
     double seconds = (System.nanoTime() - start) / 1e9;
     back.set(true);
     LoadResult written = load.join().orThrow();
-    verdict.target(
-        seconds <= BACK_SECONDS,
-        "back %.1f s after its start, with %,d changes a second (at most %.0f s; load average"
-            + " %.1f)",
-        seconds,
-        rate,
-        BACK_SECONDS,
-        ProcessUsage.loadAverage());
+    verdict.note(
+        "back %.1f s after its start, with %,d changes a second (load average %.1f)",
+        seconds, rate, ProcessUsage.loadAverage());
     verdict.note(
         "a change took %.1f ms meanwhile, 1 of 100 more than %.0f ms",
         written.micros(50) / 1_000, written.micros(99) / 1_000);

@@ -1,7 +1,6 @@
 package io.cadastre.bench.load;
 
 import io.cadastre.client.AttributeChanges;
-import io.cadastre.client.CompleteOptions;
 import io.cadastre.client.DeleteOptions;
 import io.cadastre.client.DirectoryOptions;
 import io.cadastre.client.FileOptions;
@@ -11,7 +10,6 @@ import io.cadastre.client.ReadOptions;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 
 /**
  * A directory of the namespace with directories `d0000`, `d0001`, ... in it, and the operations of
@@ -79,25 +77,6 @@ public final class Workspace {
     return counting(limit, number -> Operation.createFile(file(number), COMPLETE));
   }
 
-  /** Begins files of other names, which stay incomplete. */
-  public OperationSource beginFiles(long limit) {
-    return counting(limit, number -> Operation.createFile(begun(number), FileOptions.DEFAULT));
-  }
-
-  /** Completes begun files; `written` is called with each path before, to write its bytes. */
-  public OperationSource completeFiles(long count, Consumer<String> written) {
-    return counting(
-        count,
-        number -> {
-          written.accept(begun(number));
-          return Operation.completeFile(begun(number), CompleteOptions.DEFAULT);
-        });
-  }
-
-  private String begun(long number) {
-    return file(number) + ".new";
-  }
-
   /** Directories in the directories. */
   public OperationSource createDirectories(long limit) {
     return counting(
@@ -124,11 +103,6 @@ public final class Workspace {
   /** Renames each file below `count` once, within its directory. */
   public OperationSource rename(long count) {
     return counting(count, number -> Operation.rename(file(number), renamed(number), false));
-  }
-
-  /** Renames them back. */
-  public OperationSource renameBack(long count) {
-    return counting(count, number -> Operation.rename(renamed(number), file(number), false));
   }
 
   /** Deletes each file below `count`. */

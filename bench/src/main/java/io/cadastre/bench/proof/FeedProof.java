@@ -86,12 +86,7 @@ public final class FeedProof extends Proof {
       client.feeds().create(MOUNT, FeedOptions.DEFAULT);
       verdict.note("the bucket has %,d files", size);
       FeedIterator watch = client.feeds().watch(MOUNT, FeedStart.NOW);
-      delays(
-          "from a store event",
-          1_000,
-          watch,
-          number -> MOUNT + "/" + bucket.add(1).get(0),
-          verdict);
+      delays("from a store event", watch, number -> MOUNT + "/" + bucket.add(1).get(0), verdict);
       newFiles(client, bucket, watch, verdict);
     }
   }
@@ -117,8 +112,8 @@ public final class FeedProof extends Proof {
     verdict.note(
         "creates without any feed: %,.0f/s",
         Arrays.stream(rates[0]).sorted().toArray()[rounds / 2]);
-    share("beside another directory's feed", rates[1], rates[0], 95, verdict);
-    share("in a feed", rates[2], rates[0], 80, verdict);
+    share("beside another directory's feed", rates[1], rates[0], verdict);
+    share("in a feed", rates[2], rates[0], verdict);
   }
 
   /**
@@ -139,19 +134,13 @@ public final class FeedProof extends Proof {
     return rate;
   }
 
-  private static void share(
-      String name, double[] rates, double[] baseline, int percent, Verdict verdict) {
+  private static void share(String name, double[] rates, double[] baseline, Verdict verdict) {
     int count = rates.length;
     double[] shares =
         IntStream.range(0, count).mapToDouble(i -> 100 * rates[i] / baseline[i]).sorted().toArray();
-    verdict.target(
-        shares[count / 2] >= percent,
-        "creates %s: median %.0f %% (at least %d %%), quartiles %.0f to %.0f %%",
-        name,
-        shares[count / 2],
-        percent,
-        shares[count / 4],
-        shares[count - 1 - count / 4]);
+    verdict.note(
+        "creates %s: median %.0f %%, quartiles %.0f to %.0f %%",
+        name, shares[count / 2], shares[count / 4], shares[count - 1 - count / 4]);
   }
 
   /** Measures one watcher while many others wait for another directory of the same feed. */
@@ -177,7 +166,6 @@ public final class FeedProof extends Proof {
             .toList();
     delays(
         "from the start of a create",
-        100,
         client.feeds().watch(busy, FeedStart.NOW),
         number -> {
           client.createFile(busy + "/" + number);
@@ -185,12 +173,9 @@ public final class FeedProof extends Proof {
         },
         verdict);
     long after = threads(session);
-    verdict.target(
-        after <= before,
+    verdict.note(
         "threads of all masters: %d, and %d with %d idle watchers",
-        before,
-        after,
-        idle.stream().filter(page -> !page.isDone()).count());
+        before, after, idle.stream().filter(page -> !page.isDone()).count());
     client.createFile(quiet + "/end");
     idle.forEach(CompletableFuture::join);
   }
@@ -209,12 +194,7 @@ public final class FeedProof extends Proof {
   /**
    * @param writer creates one file, and returns its path
    */
-  private void delays(
-      String name,
-      int targetMillis,
-      FeedIterator watch,
-      IntFunction<String> writer,
-      Verdict verdict)
+  private void delays(String name, FeedIterator watch, IntFunction<String> writer, Verdict verdict)
       throws InterruptedException {
     Histogram delays = LoadResult.histogram();
     boolean right = true;
@@ -230,13 +210,9 @@ public final class FeedProof extends Proof {
     }
     verdict.claim(right, "the watcher has received each of %d files once", samples());
     double p99 = delays.getValueAtPercentile(99) / 1e6;
-    verdict.target(
-        p99 <= targetMillis,
-        "%s to the watcher: p50 %.0f ms, p99 %.0f ms (at most %d ms)",
-        name,
-        delays.getValueAtPercentile(50) / 1e6,
-        p99,
-        targetMillis);
+    verdict.note(
+        "%s to the watcher: p50 %.0f ms, p99 %.0f ms",
+        name, delays.getValueAtPercentile(50) / 1e6, p99);
   }
 
   private static String nextFile(FeedIterator watch) {
@@ -270,16 +246,10 @@ public final class FeedProof extends Proof {
     bucket.listAll();
     long listNanos = System.nanoTime() - read;
     long listRequests = bucket.bucketRequests() - requests - feedRequests;
-    verdict.target(
-        100 * (read - watched) <= listNanos,
-        "that job took %.0f ms, and listing the bucket %.0f ms (at least 100 times as long)",
-        (read - watched) / 1e6,
-        listNanos / 1e6);
-    verdict.target(
-        100 * feedRequests <= listRequests,
-        "requests to the bucket: %d, and %d for listing it (at least 100 times as many)",
-        feedRequests,
-        listRequests);
+    verdict.note(
+        "that job took %.0f ms, and listing the bucket %.0f ms",
+        (read - watched) / 1e6, listNanos / 1e6);
+    verdict.note("requests to the bucket: %d, and %d for listing it", feedRequests, listRequests);
     verdict.note(
         "from their events to the watcher: %.0f ms, and %d requests to the queue",
         (watched - start) / 1e6, bucket.queueRequests() - queueRequests);

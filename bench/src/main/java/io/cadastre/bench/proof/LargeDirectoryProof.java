@@ -23,10 +23,6 @@ import picocli.CommandLine.Command;
 /** A directory of very many entries: listing it, memory meanwhile, and removing it. */
 @Command(name = "large-directory")
 public final class LargeDirectoryProof extends Proof {
-  private static final double FIRST_PAGE_MILLIS = 20;
-  private static final double ENTRIES_PER_SECOND = 300_000;
-  private static final double REMOVED_MILLIS = 200;
-  private static final long FLAT_BYTES = 64L << 20;
   private static final int OTHERS_PER_SECOND = 1_000;
 
   /** The default of cadastre.master.reclaim.entries.per.second. */
@@ -71,13 +67,9 @@ public final class LargeDirectoryProof extends Proof {
     }
     Arrays.sort(millis);
     double median = millis[millis.length / 2];
-    verdict.target(
-        median <= FIRST_PAGE_MILLIS,
-        "first page after %.1f ms, median of %d; slowest %.1f ms (at most %.0f ms)",
-        median,
-        millis.length,
-        millis[millis.length - 1],
-        FIRST_PAGE_MILLIS);
+    verdict.note(
+        "first page after %.1f ms, median of %d; slowest %.1f ms",
+        median, millis.length, millis[millis.length - 1]);
   }
 
   private static long list(MetadataClient client, String path, long entries) {
@@ -110,26 +102,13 @@ public final class LargeDirectoryProof extends Proof {
       best = Math.max(best, rate);
       sum += rate;
     }
-    verdict.target(
-        sum / rounds >= ENTRIES_PER_SECOND,
-        "listing %,.0f entries/s, mean of %d; best %,.0f (at least %,.0f; load average %.1f)",
-        sum / rounds,
-        rounds,
-        best,
-        ENTRIES_PER_SECOND,
-        ProcessUsage.loadAverage());
+    verdict.note(
+        "listing %,.0f entries/s, mean of %d; best %,.0f (load average %.1f)",
+        sum / rounds, rounds, best, ProcessUsage.loadAverage());
     long leaderGrowth = memoryOf(leader) - leaderBefore;
     long ownGrowth = memoryOf(own) - ownBefore;
-    verdict.target(
-        leaderGrowth <= FLAT_BYTES,
-        "memory of the leader over these listings: %+,d KiB (at most %+,d)",
-        leaderGrowth >> 10,
-        FLAT_BYTES >> 10);
-    verdict.target(
-        ownGrowth <= FLAT_BYTES,
-        "memory of the client: %+,d KiB (at most %+,d)",
-        ownGrowth >> 10,
-        FLAT_BYTES >> 10);
+    verdict.note("memory of the leader over these listings: %+,d KiB", leaderGrowth >> 10);
+    verdict.note("memory of the client: %+,d KiB", ownGrowth >> 10);
   }
 
   private static void removal(
@@ -150,37 +129,23 @@ public final class LargeDirectoryProof extends Proof {
     long start = System.nanoTime();
     client.delete(large.directory(0), DeleteOptions.DEFAULT.withRecursive(true));
     double millis = (System.nanoTime() - start) / 1e6;
-    verdict.target(
-        millis <= REMOVED_MILLIS,
-        "rm -R answered after %.1f ms (at most %.0f)",
-        millis,
-        REMOVED_MILLIS);
+    verdict.note("rm -R responded after %.1f ms", millis);
     verdict.claim(isGone(client, large), "nothing under it is reachable right behind the answer");
 
     double pending = cluster.metric(leader, PENDING);
     LoadResult during = PacedLoad.run(client, mix, OTHERS_PER_SECOND, time).orThrow();
     double meanwhile = cluster.metric(leader, RECLAIMED) - reclaimed;
-    verdict.target(
-        pending > 0 && meanwhile >= entries / 4,
-        "the load falls into the reclaiming: %.0f directories waited when it began, %,.0f entries"
-            + " were reclaimed when it ended (at least a quarter)",
-        pending,
-        meanwhile);
+    verdict.note(
+        "%.0f directories waited to be reclaimed when the load began, and %,.0f entries were reclaimed during it",
+        pending, meanwhile);
     verdict.claim(isGone(client, large), "nor later");
     cluster.awaitMetric(PENDING, 0, UNLIMITED);
     double all = cluster.metric(leader, RECLAIMED) - reclaimed;
     verdict.claim(all >= entries, "all is reclaimed in the end: %,.0f entries", all);
     LoadResult after = PacedLoad.run(client, mix, OTHERS_PER_SECOND, time).orThrow();
-    // The better one of the two: noise of the machine must not make the claim easier.
-    double alone = Math.min(before.micros(99), after.micros(99));
-    verdict.target(
-        during.micros(99) <= 2 * alone,
-        "p99 of %d other operations/s while it is reclaimed: %.0f us; before %.0f us, after %.0f us"
-            + " (at most 2x)",
-        OTHERS_PER_SECOND,
-        during.micros(99),
-        before.micros(99),
-        after.micros(99));
+    verdict.note(
+        "p99 of %d other operations/s while it is reclaimed: %.0f us; before %.0f us, after %.0f us",
+        OTHERS_PER_SECOND, during.micros(99), before.micros(99), after.micros(99));
   }
 
   /** Half stats, half creates. */

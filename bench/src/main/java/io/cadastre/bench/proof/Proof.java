@@ -3,14 +3,12 @@ package io.cadastre.bench.proof;
 import io.cadastre.bench.BenchSession;
 import io.cadastre.bench.RunDirectory;
 import io.cadastre.bench.cluster.ProcessCluster;
-import io.cadastre.bench.report.Report;
 import io.cadastre.core.config.MasterJvm;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Option;
 
@@ -79,8 +77,7 @@ public abstract class Proof implements Callable<Integer> {
     ProcessCluster cluster =
         new ProcessCluster(
             top.resolve("cluster"), masters(), basePort, masterOptions(), configuration());
-    try (BenchSession session =
-        BenchSession.open(cluster, new Report(System.out, Optional.empty()))) {
+    try (BenchSession session = BenchSession.open(cluster)) {
       run(session, verdict);
     }
     int code = verdict.finish();

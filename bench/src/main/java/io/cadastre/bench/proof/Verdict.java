@@ -19,12 +19,7 @@ public final class Verdict {
     passed &= holds;
   }
 
-  /** A figure that depends on the host, compared with its target. */
-  public void target(boolean met, String text, Object... arguments) {
-    out.printf("%-6s %s%n", met ? "met" : "missed", String.format(text, arguments));
-  }
-
-  /** A figure without a target. */
+  /** A figure that depends on the host. */
   public void note(String text, Object... arguments) {
     out.printf("       %s%n", String.format(text, arguments));
   }

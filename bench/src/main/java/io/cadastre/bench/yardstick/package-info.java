@@ -1,7 +1,5 @@
 /**
- * Baselines: measures gRPC, Ratis, RocksDB and the file system without Cadastre, in the same run on
- * the same machine. Open {@link io.cadastre.bench.yardstick.Yardsticks} first. Imports all of those
- * libraries, but Ratis only in {@code RatisPeer}. Invariant: settings and sizes are those that the
- * product uses.
+ * The baseline of local loads: a tree of files, and a walk of it without Cadastre. Open {@link
+ * io.cadastre.bench.yardstick.Walk} first.
  */
 package io.cadastre.bench.yardstick;

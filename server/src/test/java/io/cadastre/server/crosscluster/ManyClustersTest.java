@@ -21,11 +21,15 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Many clusters on one store, in one process. `scripts/check many-clusters` runs 50. */
 @Slow("starts several masters")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ManyClustersTest {
   private static final int CLUSTERS = Integer.getInteger("cadastre.clusters.count", 5);
 
@@ -99,7 +103,9 @@ class ManyClustersTest {
     cost.print("each of " + CLUSTERS + " idle clusters", CLUSTERS);
   }
 
+  /** Runs first, because stopped masters free their heap late, which would distort its figure. */
   @Test
+  @Order(1)
   void aMasterWithDefaultSettingsServesTheLargestRegistry() throws Exception {
     TestMaster master = startCluster();
     join(0);

@@ -6,6 +6,7 @@ import io.cadastre.core.api.proto.ExchangeResult;
 import io.cadastre.core.config.HostPort;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.thread.Threads;
+import io.cadastre.core.time.Backoff;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.raft.Membership;
 import io.cadastre.journal.record.Records;
@@ -44,7 +45,7 @@ import org.slf4j.LoggerFactory;
 public final class ClusterRegistryUpdater implements LeaderTask {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterRegistryUpdater.class);
   private static final long PERIOD_MILLIS = 500;
-  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final Backoff RETRIES = Backoff.ofMillis(5_000, 120_000);
   private static final long GOSSIP_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /** A peer that hangs then delays no other. */
@@ -62,11 +63,14 @@ public final class ClusterRegistryUpdater implements LeaderTask {
    * The latest background exchange with a peer.
    *
    * @param own this cluster's entry in the request
+   * @param retries the failures in a row before this exchange
    */
-  private record Exchange(PutPeer own, long startNanos, CompletableFuture<Boolean> succeeded) {
+  private record Exchange(
+      PutPeer own, long startNanos, int retries, CompletableFuture<Boolean> succeeded) {
     boolean isDue(PutPeer current, long now) {
+      long pauseNanos = TimeUnit.MILLISECONDS.toNanos(RETRIES.millis(retries));
       return succeeded.isDone()
-          && (succeeded.join() ? !own.equals(current) : now - startNanos >= RETRY_NANOS);
+          && (succeeded.join() ? !own.equals(current) : now - startNanos >= pauseNanos);
     }
   }
 
@@ -167,8 +171,9 @@ public final class ClusterRegistryUpdater implements LeaderTask {
       PutPeer peer = peers.get(i).getEntry();
       Exchange last = exchanges.get(peer.getClusterId());
       if (last == null || last.isDue(own, now) || (i == gossip && last.succeeded().isDone())) {
+        int retries = last == null || last.succeeded().join() ? 0 : last.retries() + 1;
         exchanges.put(
-            peer.getClusterId(), new Exchange(own, now, start(leadership, request, peer)));
+            peer.getClusterId(), new Exchange(own, now, retries, start(leadership, request, peer)));
       }
     }
   }

@@ -33,6 +33,12 @@ import org.junit.jupiter.api.io.TempDir;
 class ManyClustersTest {
   private static final int CLUSTERS = Integer.getInteger("cadastre.clusters.count", 5);
 
+  /** So many clusters share a directory. Each pair polls, and 50 in one group exceed two cores. */
+  private static final int GROUP =
+      Math.min(CLUSTERS, Integer.getInteger("cadastre.clusters.group", 10));
+
+  private static final int CONCURRENT_JOINS = 3;
+
   private final String name = "shared-" + UUID.randomUUID();
   private final MemoryStore store = MemoryStore.named(name);
   private final List<TestMaster> masters = new ArrayList<>();
@@ -49,8 +55,15 @@ class ManyClustersTest {
   private TestMaster startCluster() {
     TestMaster master =
         TestMaster.in(directory.resolve("c" + masters.size())).withInMemoryJournal().start();
+    String shared = "group-" + masters.size() / GROUP;
     masters.add(master);
-    master.client().mount("/lake", store.uri(), MountOptions.DEFAULT.withWritable(true));
+    store.write(shared + "/file", 1);
+    master
+        .client()
+        .mount(
+            "/lake",
+            store.uri().replaceAll("/$", "") + "/" + shared,
+            MountOptions.DEFAULT.withWritable(true));
     master.client().count("/lake");
     return master;
   }
@@ -69,9 +82,12 @@ class ManyClustersTest {
     await().atMost(Waits.TIMEOUT).until(() -> connected(master) == count);
   }
 
+  private static ClusterReport report(TestMaster master) {
+    return master.client().admin().clusters(ManageRequest.getDefaultInstance());
+  }
+
   private static long connected(TestMaster master) {
-    ClusterReport report = master.client().admin().clusters(ManageRequest.getDefaultInstance());
-    return report.getClustersList().stream()
+    return report(master).getClustersList().stream()
         .filter(peer -> peer.getState().equals("CONNECTED"))
         .count();
   }
@@ -82,11 +98,16 @@ class ManyClustersTest {
     IdleCost cost = new IdleCost();
     join(0);
     join(1, masters.get(0).address());
-    IntStream.range(2, CLUSTERS)
-        .mapToObj(i -> CompletableFuture.runAsync(() -> join(i, masters.get(i % 2).address())))
-        .toList()
-        .forEach(CompletableFuture::join);
-    masters.forEach(master -> awaitConnected(master, CLUSTERS - 1));
+    for (int first = 2; first < CLUSTERS; first += CONCURRENT_JOINS) {
+      IntStream.range(first, Math.min(CLUSTERS, first + CONCURRENT_JOINS))
+          .mapToObj(i -> CompletableFuture.runAsync(() -> join(i, masters.get(i % 2).address())))
+          .toList()
+          .forEach(CompletableFuture::join);
+    }
+    for (TestMaster master : masters) {
+      await().atMost(Waits.TIMEOUT).until(() -> report(master).getClustersCount() == CLUSTERS - 1);
+      awaitConnected(master, GROUP - 1);
+    }
     // Each cluster has invalidated the mount on its first contact with a peer.
     masters.forEach(master -> master.client().count("/lake"));
 
@@ -98,9 +119,9 @@ class ManyClustersTest {
       await()
           .atMost(Waits.TIMEOUT)
           .pollDelay(Duration.ZERO)
-          .until(() -> master.client().count("/lake").value().getDirectories() == CLUSTERS + 1);
+          .until(() -> master.client().count("/lake").value().getDirectories() == GROUP + 1);
     }
-    cost.print("each of " + CLUSTERS + " idle clusters", CLUSTERS);
+    cost.print("each of " + CLUSTERS + " idle clusters, in groups of " + GROUP, CLUSTERS);
   }
 
   /** Runs first, because stopped masters free their heap late, which would distort its figure. */

@@ -179,7 +179,7 @@ public final class ClusterRegistryUpdater implements LeaderTask {
   }
 
   /**
-   * Exchanges the registry with all peer clusters at once, and waits for them.
+   * Exchanges the registry with all peer clusters concurrently, and waits for them.
    *
    * @return the names of those that have not received it
    */

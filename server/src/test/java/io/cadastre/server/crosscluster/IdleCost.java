@@ -23,6 +23,7 @@ final class IdleCost {
     }
     long bytes = loopbackBytes();
     Duration cpu = cpu();
+    // This is the measured interval, and waits for no event.
     Thread.sleep(SECONDS * 1_000L);
     System.out.printf(
         "FIGURE %s: %d KiB/s on loopback, %d ms of CPU a second, %d more threads, %d KiB more heap%n",

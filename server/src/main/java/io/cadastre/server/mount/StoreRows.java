@@ -113,18 +113,7 @@ public final class StoreRows {
     return body.getKind() == kind(status)
         && !body.getIncomplete()
         && !body.getOwner().isEmpty()
-        && body.getFingerprint().equals(status.fingerprint())
-        && body.getSize() == size(status)
-        && !StoreTimes.differ(status, row, body, holds.times())
-        && (!holds.ownership() || isSameOwnership(status, body))
-        && body.getLinkTarget().equals(status.linkTarget());
-  }
-
-  private static boolean isSameOwnership(UfsStatus status, InodeBody body) {
-    return (status.owner().isEmpty() || body.getOwner().equals(status.owner()))
-        && (status.group().isEmpty() || body.getGroup().equals(status.group()))
-        && body.getMode() == status.mode()
-        && InodeAcls.has(body, status.acl());
+        && !StatusField.anyDiffers(status, row, body, holds);
   }
 
   public static InodeKind kind(UfsStatus status) {

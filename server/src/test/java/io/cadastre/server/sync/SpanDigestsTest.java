@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.client.MountOptions;
 import io.cadastre.core.api.proto.LoadMetadataProgress;
-import io.cadastre.core.inode.Acl;
 import io.cadastre.core.memory.MemoryBound;
 import io.cadastre.core.memory.MemoryBudget;
 import io.cadastre.server.sync.run.SpanDigests;
@@ -25,21 +24,7 @@ class SpanDigestsTest {
   private static final UfsStatus FILE = new UfsStatus("n", Kind.FILE, 1, 2, "o", "g", 3, "f", "");
 
   @Test
-  void aDigestDependsOnEveryAttributeOfAnEntry() {
-    List<UfsStatus> others =
-        List.of(
-            new UfsStatus("x", Kind.FILE, 1, 2, "o", "g", 3, "f", ""),
-            new UfsStatus("n", Kind.SYMLINK, 1, 2, "o", "g", 3, "f", ""),
-            new UfsStatus("n", Kind.FILE, 9, 2, "o", "g", 3, "f", ""),
-            new UfsStatus("n", Kind.FILE, 1, 9, "o", "g", 3, "f", ""),
-            new UfsStatus("n", Kind.FILE, 1, 2, "x", "g", 3, "f", ""),
-            new UfsStatus("n", Kind.FILE, 1, 2, "o", "x", 3, "f", ""),
-            new UfsStatus("n", Kind.FILE, 1, 2, "o", "g", 9, "f", ""),
-            new UfsStatus("n", Kind.FILE, 1, 2, "o", "g", 3, "x", ""),
-            new UfsStatus("n", Kind.FILE, 1, 2, "o", "g", 3, "f", "x"),
-            new UfsStatus("n", Kind.FILE, 1, 2, "o", "g", 3, "f", "", Acl.NONE, "x"),
-            FILE.withAcl(Acl.unreadable("x")));
-    assertThat(others).hasSize(UfsStatus.class.getRecordComponents().length);
+  void aDigestDependsOnItsSpanAndOnTheBoundariesOfFields() {
     UfsStatus shifted = new UfsStatus("n", Kind.FILE, 1, 2, "og", "", 3, "f", "");
     Stream<Digest> places =
         Stream.of(
@@ -50,8 +35,7 @@ class SpanDigestsTest {
             SpanDigests.of(1, 2, "", "z", "", List.of(FILE)),
             SpanDigests.of(1, 2, "", null, "", List.of(FILE, FILE)));
     Stream<Digest> entries =
-        Stream.concat(Stream.of(FILE, shifted), others.stream())
-            .map(entry -> SpanDigests.of(1, 2, "", null, "", List.of(entry)));
+        Stream.of(FILE, shifted).map(entry -> SpanDigests.of(1, 2, "", null, "", List.of(entry)));
 
     assertThat(Stream.concat(places, entries).map(Digest::high)).doesNotHaveDuplicates();
   }

@@ -1,16 +1,14 @@
 package io.cadastre.server.sync.write;
 
 import io.cadastre.core.api.proto.Difference;
-import io.cadastre.core.inode.InodeAcls;
 import io.cadastre.core.inode.InodeRow;
-import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
+import io.cadastre.server.mount.StatusField;
 import io.cadastre.server.mount.StoreRows;
-import io.cadastre.server.mount.StoreTimes;
 import io.cadastre.server.sync.compare.SyncDecision;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.ufs.spi.UfsStatus;
@@ -52,61 +50,19 @@ final class Differences {
         .setInNamespace(StoreRows.kind(status))
         .setInStore(StoreRows.kind(status));
     if (row != null) {
-      fields(
-          difference,
-          row,
-          InodeRow.body(row),
-          status,
-          StoreRows.Holds.of(pending.directory().store()));
+      StoreRows.Holds holds = StoreRows.Holds.of(pending.directory().store());
+      for (StatusField.Difference field : StatusField.differences(status, row, holds)) {
+        difference
+            .addFieldsBuilder()
+            .setName(field.name())
+            .setInNamespace(field.inNamespace())
+            .setInStore(field.inStore());
+      }
     }
     return difference.build();
   }
 
   private static InodeKind kind(boolean directory) {
     return directory ? InodeKind.DIRECTORY : InodeKind.FILE;
-  }
-
-  /** Compares the same fields, by the same rules, as {@link StoreRows#isSame}. */
-  private static void fields(
-      Difference.Builder difference,
-      byte[] row,
-      InodeBody body,
-      UfsStatus status,
-      StoreRows.Holds holds) {
-    field(difference, "size", body.getSize(), StoreRows.size(status));
-    if (StoreTimes.differ(status, row, body, holds.times())) {
-      field(difference, "modified", InodeRow.mtimeMillis(row), status.mtimeMillis());
-    }
-    if (holds.ownership()) {
-      ownership(difference, body, status);
-    }
-    field(difference, "fingerprint", body.getFingerprint(), status.fingerprint());
-    field(difference, "link target", body.getLinkTarget(), status.linkTarget());
-  }
-
-  private static void ownership(Difference.Builder difference, InodeBody body, UfsStatus status) {
-    if (!status.owner().isEmpty()) {
-      field(difference, "owner", body.getOwner(), status.owner());
-    }
-    if (!status.group().isEmpty()) {
-      field(difference, "group", body.getGroup(), status.group());
-    }
-    field(
-        difference,
-        "mode",
-        Integer.toOctalString(body.getMode()),
-        Integer.toOctalString(status.mode()));
-    field(difference, "ACL", InodeAcls.of(body), InodeAcls.of(InodeAcls.stored(status.acl())));
-  }
-
-  private static void field(
-      Difference.Builder difference, String name, Object inNamespace, Object inStore) {
-    if (!inNamespace.equals(inStore)) {
-      difference.addFields(
-          Difference.Field.newBuilder()
-              .setName(name)
-              .setInNamespace(inNamespace.toString())
-              .setInStore(inStore.toString()));
-    }
   }
 }

@@ -38,6 +38,11 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
+      <source>../scripts/quickstart</source>
+      <outputDirectory>bin</outputDirectory>
+      <fileMode>0755</fileMode>
+    </file>
+    <file>
       <source>../scripts/roll</source>
       <outputDirectory>bin</outputDirectory>
       <fileMode>0755</fileMode>

@@ -184,6 +184,7 @@ spec:
               port: http
               scheme: HTTPS
             periodSeconds: 5
+            timeoutSeconds: 5
             failureThreshold: 120
           livenessProbe:
             httpGet:

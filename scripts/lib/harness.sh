@@ -9,7 +9,7 @@ export CADASTRE_CLI_OPTS="-Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xsh
 
 # Timeouts only detect a hang, so they are far longer than anything takes on a busy host. That of a call stays below the five minutes
 # after which masters refuse its operation id.
-HANG_SECONDS=900 CALL_TIMEOUT=4m
+HANG_SECONDS=900 CALL_TIMEOUT=4m POLL_SECONDS=0.2
 
 cadastre() {
   case " $* " in *" --timeout "*) ;; *) set -- --timeout "$CALL_TIMEOUT" "$@" ;; esac
@@ -22,7 +22,7 @@ eventually() {
   local end=$((SECONDS + HANG_SECONDS))
   until "$@"; do
     [ "$SECONDS" -lt "$end" ] || { echo "Gave up after $HANG_SECONDS s: $*" >&2; return 1; }
-    sleep 0.2
+    sleep "$POLL_SECONDS"
   done
 }
 

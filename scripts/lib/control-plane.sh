@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Kubernetes' control plane as local processes, for a check that has its own network namespace; source it after harness.sh.
 # $NODE has the API server's certificate, the administrator's token, and a CA for the masters' certificates.
 
@@ -21,7 +22,8 @@ start_api_server() { # address, port, further options...
   openssl rand -hex 16 >"$NODE/token"
   echo "$(cat "$NODE/token"),admin,admin,system:masters" >"$WORK/tokens.csv"
   quietly openssl genrsa -out "$WORK/accounts.key"
-  quietly openssl req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256 -subj /CN=ca -days 365 -keyout "$NODE/ca.key" -out "$NODE/ca.crt"
+  quietly openssl req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256 -subj /CN=ca -days 365 \
+    -keyout "$NODE/ca.key" -out "$NODE/ca.crt"
   etcd --data-dir "$WORK/etcd" --unsafe-no-fsync --listen-client-urls "$etcd" --advertise-client-urls "$etcd" --listen-peer-urls "$peer" \
     >"$WORK/etcd.log" 2>&1 &
   kube-apiserver --etcd-servers "$etcd" --bind-address "$1" --advertise-address "$1" --secure-port "$2" --cert-dir "$NODE" \

@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Builds the container image without a container engine, for a check; source it after harness.sh and test-tools.sh.
 
 JAVA_ROOT=$TOOLS_CACHE/image/debian-12-java-17.tar

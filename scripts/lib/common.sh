@@ -106,6 +106,7 @@ build_checks() {
     rm -rf "$ROOT/bench/target/lib"
     maven -q -DskipTests -pl dist,tests-distributed -am package
     mark_built
+    cadastre master prepare >/dev/null || true # Checks start many masters, and the class archive halves the CPU time of each start.
   fi
   build_if_needed
 }

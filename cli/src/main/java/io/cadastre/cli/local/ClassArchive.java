@@ -61,9 +61,7 @@ public final class ClassArchive {
     this(classPath, vmInfo, false);
   }
 
-  /**
-   * The archive of {@code master start}. An AOT cache takes too long to build for a local cluster.
-   */
+  /** The archive that {@code master prepare} builds. */
   static ClassArchive best(String classPath) {
     return new ClassArchive(
         classPath,

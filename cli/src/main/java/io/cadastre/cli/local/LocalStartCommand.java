@@ -205,8 +205,7 @@ public final class LocalStartCommand extends LocalBase {
   }
 
   private List<ClusterMember> startMissing(
-      LocalDirectory directory, LocalCluster cluster, List<ClusterMember> chosen)
-      throws InterruptedException {
+      LocalDirectory directory, LocalCluster cluster, List<ClusterMember> chosen) {
     List<ClusterMember> missing = new ArrayList<>();
     for (ClusterMember member : chosen) {
       switch (cluster.process(member).state()) {
@@ -223,14 +222,6 @@ public final class LocalStartCommand extends LocalBase {
     }
     missing.forEach(PortCheck::requireFree);
     MasterLauncher launcher = launcher();
-    ClassArchive archive = launcher.archive();
-    if (!missing.isEmpty() && archive.isMissing()) {
-      output()
-          .note(
-              "Building a class archive for faster master startup (about 15 s, once per"
-                  + " build)");
-      archive.prepare(launcher.logging());
-    }
     missing.forEach(member -> launcher.start(directory.master(member.name())));
     return missing;
   }

@@ -61,11 +61,6 @@ record MasterLauncher(CliEnvironment environment, String classPath, String mainC
     }
   }
 
-  /** The classes of the masters that this starts. */
-  ClassArchive archive() {
-    return new ClassArchive(classPath);
-  }
-
   /** Options of a master's JVM about its logging. */
   List<String> logging() {
     return logConfiguration()
@@ -86,7 +81,7 @@ record MasterLauncher(CliEnvironment environment, String classPath, String mainC
             .map(options -> List.of(options.strip().split("\\s+")))
             .map(MasterLauncher::small)
             .orElse(MasterJvm.DEFAULT_OPTIONS));
-    command.addAll(archive().options());
+    command.addAll(ClassArchive.best(classPath).options());
     command.add("-Dfile.encoding=UTF-8");
     command.add("-Dsun.jnu.encoding=UTF-8");
     command.add("-Djava.io.tmpdir=" + directory.tmp());

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Making one for real takes an installation; the quickstart does that. */
+/** Making one for real takes an installation; scripts/test does that. */
 class ClassArchiveTest {
   @TempDir Path lib;
   private Path jar;

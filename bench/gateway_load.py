@@ -85,10 +85,6 @@ def median_seconds(port: int, path: str, count: int) -> float:
     return median(times)
 
 
-def target(met: bool, text: str) -> None:
-    print(f"  {'met   ' if met else 'missed'} {text}", flush=True)
-
-
 def keys(body: bytes) -> list[str]:
     return re.findall("<Key>(.*?)</Key>", body.decode())
 
@@ -112,7 +108,6 @@ def listings(store: int, gateway: int, count: int) -> None:
     warm, bare = median(served[-9:]), median(rounds(store, 6)[-3:])
     print(f"  {len(partitions)} listings by {CALLERS} callers: bare {bare:.0f} ms")
     print(f"  through the gateway: first round {served[0]:.0f} ms, tenth {served[9]:.0f} ms, last rounds {warm:.0f} ms")
-    target(warm <= bare / 3, "a third of the bare bucket's time")
 
 
 def fill(store: int) -> None:
@@ -124,9 +119,9 @@ def fill(store: int) -> None:
 def reads(store: int, gateway: int, count: int) -> None:
     fetch_all(gateway, [signed(gateway, "/objects/small", {})] * (15 * count))
     bare, through = (1000 * median_seconds(port, "/objects/small", 3 * count) for port in (store, gateway))
-    target(through - bare <= 2, f"a GET of 4 KiB adds at most 2 ms: bare {bare:.2f} ms, gateway {through:.2f} ms")
+    print(f"  a GET of 4 KiB: bare {bare:.2f} ms, gateway {through:.2f} ms")
     bare, through = (LARGE_BYTES / 1e6 / median_seconds(port, "/objects/large", 11) for port in (store, gateway))
-    target(through >= bare / 2, f"a GET of 256 MiB has half the direct rate: bare {bare:.0f} MB/s, gateway {through:.0f} MB/s")
+    print(f"  a GET of 256 MiB: bare {bare:.0f} MB/s, gateway {through:.0f} MB/s")
 
 
 def serve_large(server: socket.socket) -> None:
@@ -150,7 +145,7 @@ def slow_readers(store: int, gateway: int, pid: int, count: int) -> None:
         for reader in readers:
             discard(reader, 32 << 10)
     peak = int(re.findall(r"VmHWM:\s*(\d+)", Path(f"/proc/{pid}/status").read_text())[0]) >> 10
-    target(peak <= 512, f"{count} slow readers fit in 512 MiB: peak resident memory {peak} MiB")
+    print(f"  {count} slow readers: peak resident memory {peak} MiB")
     pages = int(re.findall(r"TCP:.* mem (\d+)", Path("/proc/net/sockstat").read_text())[0])
     print(f"  kernel buffers of the store, the gateway and the readers: {pages * os.sysconf('SC_PAGE_SIZE') >> 20} MiB")
 

@@ -284,6 +284,27 @@ def test_an_exclusive_create_recognizes_its_own_repeated_request(fs: CadastreFil
 
 
 @pytest.mark.s3
+@needs_s3fs("2024.10")
+@pytest.mark.parametrize("data", [b"", b"x"])
+def test_a_store_without_exclusive_creates_is_named_as_the_cause(fs: CadastreFileSystem, bucket: Place,
+                                                                 monkeypatch: pytest.MonkeyPatch, data: bytes) -> None:
+    from aiobotocore.client import AioBaseClient
+    from botocore.exceptions import ClientError
+
+    call = AioBaseClient._make_api_call
+
+    async def as_swift(self: Any, operation: str, arguments: dict[str, Any]) -> Any:
+        if "IfNoneMatch" in arguments:
+            raise ClientError({"Error": {"Code": "NotImplemented", "Message": "Not implemented."}}, operation)
+        return await call(self, operation, arguments)
+
+    monkeypatch.setattr(AioBaseClient, "_make_api_call", as_swift)
+    with pytest.raises(OSError, match='If-None-Match.*mode "w"'):
+        fs.pipe_file(bucket.path + "/a", data, mode="create")
+    assert files_in(fs, bucket) == {}
+
+
+@pytest.mark.s3
 @pytest.mark.parametrize("mode", ["overwrite", "create"])
 def test_the_parts_of_a_huge_file_grow_to_stay_within_their_limit(
         fs: CadastreFileSystem, bucket: Place, s3_calls: S3Calls, monkeypatch: pytest.MonkeyPatch, tmp_path: Path,

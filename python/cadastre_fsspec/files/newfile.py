@@ -1,5 +1,6 @@
 """The file objects for writing."""
 
+import errno
 import io
 import logging
 import sys
@@ -100,6 +101,9 @@ class _Upload:
             # s3fs recognizes a lost exclusive upload only by a field that stores other than AWS leave out.
             if self._draft.exclusive and error_code(error) == "PreconditionFailed":
                 raise FileExistsError(f"File exists: {self._path}") from error
+            if self._draft.exclusive and error_code(error) == "NotImplemented":
+                raise OSError(errno.ENOSYS, f"{self._path} was not written, because the store does not implement If-None-Match "
+                              'or another header. Only mode "w" and overwrite=True work without If-None-Match') from error
             raise
 
     def discard(self, upload_failed: bool = False) -> None:

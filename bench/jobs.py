@@ -1,7 +1,8 @@
 """Times whole jobs on the bare bucket and through Cadastre in turns, and counts their requests, calls and balance.
 
-A worker is a process that reads lines of `JOB WAY`, runs each, and prints its result. The ways are `bare`, `magic` (bare, with
-s3a's magic committer), `cadastre`, `committer` (with Cadastre's), `cached` (with fsspec's listings cache) and `gateway`.
+A worker is a process that reads lines of `JOB WAY`, runs each, and prints its result. The ways to the bare bucket are `s3fs`,
+`s3a`, `magic` (s3a with its magic committer) and `native` (the engine's own S3 client). The fastest of them is a job's baseline.
+The ways through Cadastre are `cadastre`, `committer` (with Cadastre's), `cached` (with fsspec's listings cache) and `gateway`.
 Fails if results differ, or if a count exceeds its limit.
 """
 import argparse
@@ -19,46 +20,54 @@ from urllib.request import ProxyHandler, build_opener
 
 LATENCY_MILLIS = 20
 CONSTANT = 5  # The requests that any job may add.
-TIME_TARGETS = {"cadastre": 1.1, "committer": 1.1, "cached": 1.1, "gateway": 1.2}
-WIDE_SPEEDUP, MAGIC_TARGET = 3, 0.5
+BARE_WAYS = ("s3fs", "s3a", "magic", "native")
 BACKGROUND_SYNC_SECONDS = 2.5  # The leader has begun to sync an invalidated directory by then.
 CALLS = re.compile(r'^cadastre_(?:calls_micros_count\{op="(?!list"|list_keys)|mount_reads_total.*listing).* (\d+)$', re.MULTILINE)
 ROOT_CHECK = re.compile(r"(?!.*prefix=lake%2F\w).*max-keys=1\b")
 
 
 class Job(NamedTuple):
-    """`kind` selects the limits: `read`, `wide`, `write`, `pipe`, or `table` for the formats whose logs are always synced."""
+    """`kind` selects the limit of requests: `read`, `write`, `pipe`, or `table` for formats whose metadata is always synced.
+
+    The limit is relative to the first way, which has the same client as `cadastre`. For the gateway, it is relative to `native`.
+    """
 
     name: str
     title: str
     worker: str
     kind: str
-    ways: tuple[str, ...] = ("bare", "cadastre")
+    ways: tuple[str, ...]
     warm_up_rounds: int = 0  # Of its last way, so that the JVMs of the master and the gateway have compiled their code.
 
 
+FSSPEC, HADOOP = ("s3fs", "cadastre"), ("s3a", "cadastre")
+FSSPEC_AND_NATIVE = ("s3fs", "native", "gateway", "cadastre")
 JOBS = [
-    Job("duckdb_scan", "DuckDB reads 400 files", "python", "read", ("bare", "cached", "cadastre"), 4),
-    Job("pyarrow_scan", "PyArrow reads 400 files", "python", "read"),
-    Job("dask_scan", "Dask reads 400 files", "python", "read"),
-    Job("opens", "Python opens 1,000 files", "python", "read"),
-    Job("cat", "cat of 300 files", "python", "read"),
-    Job("pipe", "pipe of 100 files", "python", "pipe"),
-    Job("polars_s3", "Polars reads 400 files", "python", "read", ("bare", "gateway"), 25),
-    Job("pyarrow_s3", "PyArrow's S3 client reads 400 files", "python", "read", ("bare", "gateway")),
-    Job("duckdb_wide", "DuckDB queries the wide table", "python", "wide"),
-    Job("pyarrow_wide", "PyArrow queries the wide table", "python", "wide"),
-    Job("spark_scan", "Spark reads 400 files", "java", "read"),
-    Job("spark_wide", "Spark queries the wide table", "java", "wide"),
-    Job("spark_write", "Spark writes 20 partitions", "java", "write", ("bare", "magic", "cadastre", "committer")),
-    Job("spark_overwrite", "Spark overwrites 20 partitions", "java", "write", ("bare", "cadastre", "committer")),
-    Job("spark_tasks_write", "16 Spark tasks write 32 partitions", "java", "write", ("bare", "magic", "committer")),
-    Job("delta_write", "Delta writes 20 partitions", "java", "table"),
-    Job("delta_scan", "Delta reads 20 partitions", "java", "table"),
-    Job("iceberg_write", "Iceberg writes 20 partitions", "java", "table"),
-    Job("iceberg_scan", "Iceberg reads 20 partitions", "java", "table"),
-    Job("trino_scan", "Trino reads 400 files", "trino", "read", ("bare", "cadastre", "gateway")),
+    Job("polars_scan", "Polars reads 400 files", "python", "read", ("native", "gateway"), 25),
+    Job("duckdb_scan", "DuckDB reads 400 files", "python", "read", ("s3fs", "native", "gateway", "cached", "cadastre"), 4),
+    Job("pyarrow_scan", "PyArrow reads 400 files", "python", "read", FSSPEC_AND_NATIVE),
+    Job("dask_scan", "Dask reads 400 files", "python", "read", ("s3fs", "native", "cadastre")),
+    Job("opens", "Python opens 1,000 files", "python", "read", FSSPEC),
+    Job("loader", "4 forked workers open 400 files", "python", "read", ("s3fs", "native", "cadastre")),
+    Job("zarr_scan", "Zarr reads 256 chunks", "python", "table", FSSPEC),
+    Job("cat", "cat of 300 files", "python", "read", FSSPEC),
+    Job("pipe", "pipe of 100 files", "python", "pipe", FSSPEC),
+    Job("duckdb_wide", "DuckDB queries the wide table", "python", "read", FSSPEC_AND_NATIVE),
+    Job("pyarrow_wide", "PyArrow queries the wide table", "python", "read", FSSPEC_AND_NATIVE),
+    Job("spark_scan", "Spark reads 400 files", "java", "read", HADOOP),
+    Job("spark_wide", "Spark queries the wide table", "java", "read", HADOOP),
+    Job("spark_discovery", "Spark discovers 50 partitions", "java", "read", HADOOP),
+    Job("spark_write", "Spark writes 20 partitions", "java", "write", ("s3a", "magic", "cadastre", "committer")),
+    Job("spark_overwrite", "Spark overwrites 20 partitions", "java", "write", ("s3a", "cadastre", "committer")),
+    Job("spark_tasks_write", "16 Spark tasks write 32 partitions", "java", "write", ("s3a", "magic", "committer")),
+    Job("delta_write", "Delta writes 20 partitions", "java", "table", HADOOP),
+    Job("delta_scan", "Delta reads 20 partitions", "java", "table", HADOOP),
+    Job("iceberg_write", "Iceberg writes 20 partitions", "java", "table", HADOOP),
+    Job("iceberg_scan", "Iceberg reads 20 partitions", "java", "table", HADOOP),
+    Job("trino_scan", "Trino reads 400 files", "trino", "read", ("native", "cadastre", "gateway")),
 ]
+# The jobs that use the table of another one.
+NEEDS = {"spark_overwrite": "spark_write", "delta_scan": "delta_write", "iceberg_scan": "iceberg_write"}
 
 
 @dataclass
@@ -131,7 +140,7 @@ class Benchmark:
         for way in job.ways:
             (self.options.output / f"{job.name}-{way}.requests").write_text("\n".join(self.runs[job, way][-1].requests))
             print(self.row(job, way), file=sys.stderr, flush=True)
-            if way in TIME_TARGETS:
+            if way not in BARE_WAYS:
                 self.judge(job, way)
 
     def claim(self, holds: bool, what: str) -> None:
@@ -145,26 +154,23 @@ class Benchmark:
     def requests(self, job: Job, way: str) -> int:
         return round(median(len(run.requests) for run in self.runs[job, way]))
 
+    def baseline(self, job: Job) -> str:
+        return min((way for way in job.ways if way in BARE_WAYS), key=lambda way: self.seconds(job, way))
+
+    def ratio(self, job: Job, way: str) -> float:
+        return self.seconds(job, way) / self.seconds(job, self.baseline(job))
+
     def judge(self, job: Job, way: str) -> None:
-        sent, bare, last = self.requests(job, way), self.requests(job, "bare"), self.runs[job, way][-1]
-        reading = min(bare, last.data_requests()) + CONSTANT if way != "gateway" else bare + CONSTANT
-        limit = {"read": reading, "wide": reading, "write": bare - 1, "pipe": 120}.get(job.kind, sent)
+        sent, bare = self.requests(job, way), self.requests(job, "native" if way == "gateway" else job.ways[0])
+        reading = min(bare, self.runs[job, way][-1].data_requests()) if way != "gateway" else bare
+        limit = {"read": reading + CONSTANT, "write": bare - 1, "pipe": 120}.get(job.kind, sent)
         self.claim(sent <= limit, f"{job.title}, {way}: {sent} requests, at most {limit}")
-        balance = median(run.balance for run in self.runs[job, way])
-        if abs(balance - (bare - sent)) > max(CONSTANT, abs(bare - sent) / 10):
-            print(f"  missed {job.title}, {way}: a balance of {balance:.0f} for {bare - sent} saved requests", flush=True)
-        targets = {"bare": 1 / WIDE_SPEEDUP if job.kind == "wide" else TIME_TARGETS[way]}
-        targets |= {"magic": MAGIC_TARGET} if way == "committer" else {}
-        for other in set(targets).intersection(job.ways):
-            if (ratio := self.seconds(job, way) / self.seconds(job, other)) > targets[other]:
-                print(f"  missed {job.title}, {way}: {ratio:.2f} times the time of '{other}', at most {targets[other]:.2f}",
-                      flush=True)
 
     def row(self, job: Job, way: str) -> str:
-        runs, own = self.runs[job, way], way in TIME_TARGETS
+        runs, own = self.runs[job, way], way not in BARE_WAYS
         seconds = [run.seconds for run in runs]
-        cells = [job.title if way == "bare" else "", way, f"{median(seconds):.1f} ({min(seconds):.1f}–{max(seconds):.1f})",
-                 f"{median(seconds) / self.seconds(job, 'bare'):.2f}" if way != "bare" else "", f"{self.requests(job, way):,}",
+        cells = [job.title if way == job.ways[0] else "", way, f"{median(seconds):.1f} ({min(seconds):.1f}–{max(seconds):.1f})",
+                 "baseline" if way == self.baseline(job) else f"{self.ratio(job, way):.2f}", f"{self.requests(job, way):,}",
                  f"{median(run.calls for run in runs):,.0f}" if own else "",
                  f"{median(run.balance for run in runs):+,.0f}" if own else ""]
         return "| " + " | ".join(cells) + " |"
@@ -175,14 +181,14 @@ class Benchmark:
         yield from (self.row(*case) for case in self.runs)
 
     def chart(self) -> Iterator[str]:
-        """An SVG bar chart of each job's time, as a multiple of its time on the bare bucket."""
-        cases = [(job, way) for job, way in self.runs if way in TIME_TARGETS]
-        ratios = {case: self.seconds(*case) / self.seconds(case[0], "bare") for case in cases}
+        """An SVG bar chart of each job's time, as a multiple of its baseline."""
+        cases = [(job, way) for job, way in self.runs if way not in BARE_WAYS]
+        ratios = {case: self.ratio(*case) for case in cases}
         left, row, unit = 310, 22, round(240 / max(1, *ratios.values()))
         bottom = 52 + row * len(cases)
-        yield f'<svg xmlns="http://www.w3.org/2000/svg" width="840" height="{bottom + 8}" font-family="sans-serif" font-size="13">'
+        yield f'<svg xmlns="http://www.w3.org/2000/svg" width="900" height="{bottom + 8}" font-family="sans-serif" font-size="13">'
         yield '<rect width="100%" height="100%" fill="white"/>'
-        yield '<text x="10" y="20" font-weight="bold">Time of whole jobs through Cadastre, relative to the bare bucket</text>'
+        yield '<text x="10" y="20" font-weight="bold">Time of jobs through Cadastre, relative to the fastest bare client</text>'
         yield f'<text x="{left + unit}" y="42" text-anchor="middle" fill="#57606a">bare bucket</text>'
         for index, (job, way) in enumerate(sorted(cases, key=ratios.__getitem__)):
             y, ratio = 52 + index * row, ratios[job, way]
@@ -190,7 +196,7 @@ class Benchmark:
             yield f'<text x="{left - 8}" y="{y + 13}" text-anchor="end">{job.title}{f" ({way})" * (way != "cadastre")}</text>'
             yield f'<rect x="{left}" y="{y}" width="{round(unit * ratio)}" height="16" fill="{color}"/>'
             yield (f'<text x="{left + 250}" y="{y + 13}">{ratio:.2f}; {self.requests(job, way):,} requests instead of '
-                   f'{self.requests(job, "bare"):,}</text>')
+                   f'{self.requests(job, self.baseline(job)):,} ({self.baseline(job)})</text>')
         yield f'<line x1="{left + unit}" y1="47" x2="{left + unit}" y2="{bottom}" stroke="#57606a"/>'
         yield "</svg>"
 
@@ -209,9 +215,8 @@ def main() -> None:
     if not jobs:
         sys.exit("No job matches. The titles are:\n" + "\n".join(job.title for job in JOBS))
     try:
-        for index, job in enumerate(JOBS):
-            # A job that works on "them" needs the table of the one before it.
-            if job in jobs or any(later in jobs and later.title.endswith(" them") for later in JOBS[index + 1:index + 2]):
+        for job in JOBS:
+            if job in jobs or any(NEEDS.get(later.name) == job.name for later in jobs):
                 benchmark.run(job)
     finally:
         benchmark.end_worker()

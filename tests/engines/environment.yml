@@ -8,6 +8,7 @@ dependencies:
   - awscli>=2
   - boto3
   - dask-core
+  - duckdb-extension-httpfs
   - minio-client
   - minio-server
   - nodejs
@@ -18,3 +19,4 @@ dependencies:
   - rclone
   - requests
   - s3fs>=2025
+  - zarr>=3.1

@@ -72,6 +72,7 @@ public final class TimedJobs {
     return switch (job) {
       case "spark_scan" -> sum(spark.read().parquet(lake + "/trips"));
       case "spark_wide" -> sum(spark.read().parquet(lake + "/wide").where("day < 2"));
+      case "spark_discovery" -> discoverPartitions(spark, lake + "/trips");
       case "spark_write" -> save(rows(spark), newTable("parquet", way, lake));
       case "spark_tasks_write" -> save(rowsOfManyTasks(spark), newTable("tasks", way, lake));
       case "spark_overwrite" ->
@@ -87,6 +88,15 @@ public final class TimedJobs {
       case "iceberg_scan" -> sum(spark.table(written.get("iceberg" + way)));
       default -> throw new IllegalArgumentException("Unknown job " + job);
     };
+  }
+
+  private static String discoverPartitions(SparkSession spark, String location) {
+    String table = "trips" + System.nanoTime();
+    spark.sql(
+        "CREATE TABLE %s (km bigint, day int) USING parquet PARTITIONED BY (day) LOCATION '%s'"
+            .formatted(table, location));
+    spark.sql("MSCK REPAIR TABLE " + table);
+    return String.valueOf(spark.sql("SHOW PARTITIONS " + table).count());
   }
 
   /** One task writes 20 partitions of one file. */

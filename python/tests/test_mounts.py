@@ -13,7 +13,7 @@ import pytest
 
 from cadastre_fsspec import CadastreFileSystem
 from cadastre_fsspec.cluster.masters import Masters
-from conftest import Place, files_in, fill, new_place
+from conftest import Place, S3Calls, files_in, fill, new_place
 
 Mount = Callable[..., str]
 
@@ -254,6 +254,25 @@ def test_a_move_keeps_annotations_or_is_refused(
         memory_fs.mv(memory.path + "/a", moved)
     memory_fs.mv(memory.path + "/a", moved)
     assert describe(memory, "b", "list_object_annotations")["Annotations"] == [{"AnnotationName": "lineage"}]
+
+
+@pytest.mark.s3
+def test_a_move_uses_no_parts_where_swift_would_change_the_metadata(
+        memory_fs: CadastreFileSystem, memory: Place, s3_calls: S3Calls, monkeypatch: pytest.MonkeyPatch) -> None:
+    from aiobotocore.client import AioBaseClient
+
+    call = AioBaseClient._make_api_call
+
+    async def as_swift(self: Any, operation: str, arguments: dict[str, Any]) -> Any:
+        response = await call(self, operation, arguments)
+        response["ResponseMetadata"]["HTTPHeaders"]["x-trans-id"] = "tx1"
+        return response
+
+    memory_fs.pipe_file(memory.path + "/a", b"a", Metadata={"job_id": "7"})
+    monkeypatch.setattr(AioBaseClient, "_make_api_call", as_swift)
+    monkeypatch.setattr("s3fs.core.MANAGED_COPY_THRESHOLD", 0)
+    memory_fs.mv(memory.path + "/a", memory.path.replace("/memory", "/memory-again") + "/b")
+    assert {"CopyObject", "UploadPartCopy"} & {name for name, _, _ in s3_calls} == {"CopyObject"}
 
 
 @pytest.mark.s3

@@ -289,18 +289,21 @@ def test_an_exclusive_create_recognizes_its_own_repeated_request(fs: CadastreFil
 def test_a_store_without_exclusive_creates_is_named_as_the_cause(fs: CadastreFileSystem, bucket: Place,
                                                                  monkeypatch: pytest.MonkeyPatch, data: bytes) -> None:
     from aiobotocore.client import AioBaseClient
-    from botocore.exceptions import ClientError
+    from botocore.exceptions import ClientError, HTTPClientError
 
     call = AioBaseClient._make_api_call
 
     async def as_swift(self: Any, operation: str, arguments: dict[str, Any]) -> Any:
         if "IfNoneMatch" in arguments:
             raise ClientError({"Error": {"Code": "NotImplemented", "Message": "Not implemented."}}, operation)
+        if operation == "HeadObject":
+            raise HTTPClientError(error="Bad status line")  # Swift sends a body with the 404.
         return await call(self, operation, arguments)
 
     monkeypatch.setattr(AioBaseClient, "_make_api_call", as_swift)
     with pytest.raises(OSError, match='If-None-Match.*mode "w"'):
         fs.pipe_file(bucket.path + "/a", data, mode="create")
+    monkeypatch.undo()
     assert files_in(fs, bucket) == {}
 
 

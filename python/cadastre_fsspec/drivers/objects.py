@@ -73,7 +73,7 @@ def has_own_stamp(file: Any) -> bool:
     keys = {name: value for name, value in sent.items() if name.startswith("SSECustomer")}
     try:
         stored = file.fs.call_s3("head_object", Bucket=file.bucket, Key=file.key, **keys, **file.fs.req_kw).get("Metadata", {})
-    except OSError:
+    except Exception:  # The caller reports the failure of the upload, and s3fs converts only some errors to OSError.
         return False
     return sent["Metadata"][_STAMP] in stored.values()
 
@@ -173,6 +173,7 @@ class Original:
         if not uploaded and self.is_small():
             return kept, False
         try:
+            self._check_metadata_names()
             self._check_no_annotations()
             return kept | self._fields(_KEPT_BY_COPY_OBJECT) | self._tags(), False
         except _WouldLose as loss:
@@ -181,6 +182,12 @@ class Original:
             if uploaded:
                 raise _WouldLose(f"{loss}. A move with overwrite=True keeps them") from loss.__cause__
             return kept, True
+
+    def _check_metadata_names(self) -> None:
+        """When Swift completes an upload, it turns each underscore in these names into a hyphen."""
+        is_swift = "x-trans-id" in self._head.get("ResponseMetadata", {}).get("HTTPHeaders", {})
+        if is_swift and any("_" in name for name in self._head.get("Metadata", {})):
+            raise _WouldLose(f"Cannot move {self._address['Key']} with the underscores in the names of its metadata")
 
     def _check_no_annotations(self) -> None:
         client = sync(self._driver.loop, self._driver.get_s3, self._address["Bucket"])

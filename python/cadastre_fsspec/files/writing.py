@@ -141,7 +141,7 @@ class Draft:
         try:
             self._namespace.change("complete", path=self._path, overwrite=True, **_initial_mode(self._original))
         except OSError as refusal:
-            with suppress(OSError):
+            with suppress(Exception):
                 entry = self._namespace.refresh(self._path)
                 if entry and entry["type"] == "file" and not entry["incomplete"] or not entry and not self.is_in_store():
                     return  # In the second case, another program has already moved or deleted the object.

@@ -139,7 +139,7 @@ final class StoreRequest {
 
   /** The other statuses may come from a proxy, while the store still works on the request. */
   private static boolean isFinal(int status) {
-    return status < 500 && status != 408 && status != 429;
+    return status == 501 || (status < 500 && status != 408 && status != 429);
   }
 
   private CompletableFuture<Void> send(HttpContent content) {

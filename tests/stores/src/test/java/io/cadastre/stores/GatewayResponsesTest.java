@@ -59,6 +59,20 @@ class GatewayResponsesTest {
         .hasMessageContaining("was replaced in its store");
   }
 
+  @Test
+  void aWriteThatTheStoreDoesNotImplementKeepsNoLease() {
+    memory.bucket.write(ROOT + "refused/a", "a");
+    lake.load();
+    memory.between((request, bucket) -> request.changes() ? Answer.of(501, "") : bucket.get());
+    assertThatThrownBy(() -> lake.put(lake.s3, "refused/b", "b"))
+        .hasMessageContaining("Status Code: 501");
+    long served = lake.servedPages();
+
+    assertThat(lake.list(lake.s3, "refused/")).hasSize(1);
+
+    assertThat(lake.servedPages()).isEqualTo(served + 1);
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {408, 429})
   void aWriteThatArrivesAfterAProxyHasGivenUpIsListed(int status) {

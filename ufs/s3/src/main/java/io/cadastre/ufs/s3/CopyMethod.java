@@ -101,7 +101,8 @@ public final class CopyMethod {
       return Optional.empty();
     }
     if (!headers.hasStamp()) {
-      return lossless(source, "its metadata, which is too large or not ASCII");
+      return lossless(
+          source, "its metadata, which is too large or not ASCII, or on Swift has a name with _");
     }
     if (mayDecodeTwice(source) && hasDecodedTwin(source, deadline)) {
       return lossless(source, "its contents if the store confuses its name with the decoded one");

@@ -77,8 +77,12 @@ record ObjectHeaders(Map<String, String> settings, Map<String, String> metadata,
     boolean complete =
         (original.missingMeta() == null || original.missingMeta() == 0)
             && original.contentLength() != null;
-    return new ObjectHeaders(
-        settings, complete && canBeSent(metadata) ? metadata : Map.of(), tagsOf(original));
+    // When Swift completes an upload, it turns each underscore in these names into a hyphen.
+    boolean renamed =
+        S3Bucket.isSwift(original.sdkHttpResponse())
+            && metadata.keySet().stream().anyMatch(name -> name.contains("_"));
+    boolean exact = complete && !renamed && canBeSent(metadata);
+    return new ObjectHeaders(settings, exact ? metadata : Map.of(), tagsOf(original));
   }
 
   private static int tagsOf(HeadObjectResponse object) {

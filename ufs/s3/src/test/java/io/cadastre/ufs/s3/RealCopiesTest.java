@@ -35,6 +35,27 @@ class RealCopiesTest {
     }
   }
 
+  /** Swift turns an underscore into a hyphen when it completes an upload. */
+  @ParameterizedTest
+  @MethodSource(RealS3.SELECTED)
+  void renamesKeepTheNamesOfMetadata(RealS3 kind, @TempDir Path directory) {
+    try (RealS3Server server = kind.start(directory)) {
+      S3Client s3 = server.client();
+      String bucket = server.newBucket();
+      for (int size : List.of(100, 6 << 20)) {
+        s3.putObject(
+            put -> put.bucket(bucket).key("a").metadata(Map.of("job_id", "7")),
+            RequestBody.fromBytes(new byte[size]));
+        Map<String, String> stored = s3.headObject(head -> head.bucket(bucket).key("a")).metadata();
+
+        rename(server, bucket, "5MB", "a", "b" + size);
+
+        assertThat(s3.headObject(head -> head.bucket(bucket).key("b" + size)).metadata())
+            .containsAllEntriesOf(stored);
+      }
+    }
+  }
+
   /** The first rename makes a multipart object, whose ETag some servers mishandle. */
   @ParameterizedTest
   @MethodSource(RealS3.SELECTED)

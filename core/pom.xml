@@ -52,6 +52,7 @@
             <include>io/cadastre/core/error/MetadataException.java</include>
             <include>io/cadastre/core/error/ErrorCode.java</include>
             <include>io/cadastre/core/error/RetryAdvice.java</include>
+            <include>io/cadastre/core/repository/ObjectLock.java</include>
             <include>io/cadastre/core/tls/TlsFiles.java</include>
             <include>io/cadastre/core/token/AccessToken.java</include>
             <include>io/cadastre/core/config/SecretReference.java</include>

@@ -98,21 +98,30 @@ build_peer() { # alluxio or zookeeper
   touch "$ROOT/bench/peers/target/$1/class-path"
 }
 
-# Builds the installation, the bench, and the programs of tests-distributed.
+# Maven's arguments to build the modules with their tests, and to write the tests' class paths.
+WITH_TESTS=(-DskipTests package dependency:build-classpath -Dmdep.outputFile=target/test-class-path)
+ALL_BUILT=$ROOT/target/all-built
+
+# Builds every module with its tests. A later build would delete classes that another check is using.
 build_checks() {
   check_tools
-  if is_outdated "$CHECKS_JAR" || is_outdated "$BENCH_JAR"; then
+  if is_outdated "$ALL_BUILT" || [ ! -e "$CHECKS_JAR" ] || [ ! -e "$BENCH_JAR" ] || [ -n "$(find "$ROOT" -path "$ROOT/*/target" -prune -o \
+      -path '*/src/test/*' -type f -not -name '*.pyc' -newer "$ALL_BUILT" -print -quit)" ]; then
     say "Building (the first build takes a few minutes)"
     rm -rf "$ROOT/bench/target/lib"
-    maven -q -DskipTests -pl dist,tests-distributed -am package
-    mark_built
+    local start
+    start=$(date +@%s.%N)
+    maven -q "${WITH_TESTS[@]}"
+    mark_built "$start"
     cadastre master prepare >/dev/null || true # Checks start many masters, and the class archive halves the CPU time of each start.
   fi
   build_if_needed
 }
 
-# Maven leaves the time of a file that it need not change.
-mark_built() { touch "$INSTALLATION/bin/cadastre" "$BENCH_JAR" "$CHECKS_JAR"; }
+# Maven leaves the time of a file that it need not change. An edit during the build must count as newer than the build.
+mark_built() { # start of the build
+  touch -d "$1" "$INSTALLATION/bin/cadastre" "$BENCH_JAR" "$ROOT"/{.,ufs,tests}/*/target/test-class-path "$ALL_BUILT"
+}
 
 # Sets $PORT to the first of 100 ports that no other check on this machine uses. The lock ends with the last process that inherits
 # it. The ports lie below those that Linux gives to outgoing connections.

@@ -142,8 +142,9 @@ check() { # what, command...
   if "$@"; then echo "  ok    $what"; else echo "  WRONG $what"; bad=$((bad + 1)); fi
 }
 
-# After `build_checks` Maven must leave the main code alone: other checks may be running it.
-ONLY_TESTS=(-Dmaven.main.skip -Dspotless.check.skip)
+# After `build_checks` Maven must leave the classes alone: other checks may be running them. Its incremental mode would delete and
+# recompile a module's tests, because their class path has directories where the build had jars.
+ONLY_TESTS=(-Dmaven.main.skip -Dmaven.compiler.useIncrementalCompilation=false -Dspotless.check.skip)
 
 # Runs test classes with Maven; fails if one of them fails or does not run. Maven's output is in $WORK/out.
 # Lines that a test prints with the prefix PROGRESS appear immediately.
@@ -173,15 +174,10 @@ figures() { sed -n 's/^FIGURE //p' "$WORK/out"; }
 
 # A bucket behind s3proxy and an HDFS, or one of them, each with a small tree, in a process of their own until `end_stores`.
 start_stores() { # s3, hdfs; by default both
-  if [ -n "$(find "$ROOT"/tests/stores/src "$ROOT"/ufs/*/src "$ROOT"/server/src -name '*.java' -newer "$ROOT/tests/stores/target/class-path" -print -quit 2>&1)" ]; then
-    say "Building the stores for tests"
-    build_checks
-    maven -q -pl tests/stores -am process-test-classes "${ONLY_TESTS[@]}"
-    touch "$ROOT/tests/stores/target/class-path"
-  fi
+  build_checks
   mkfifo "$WORK/stores.in"
   mkdir "$WORK/stores"
-  java -Xmx512m -cp "$ROOT/tests/stores/target/test-classes:$(cat "$ROOT/tests/stores/target/class-path")" io.cadastre.stores.StoresMain \
+  java -Xmx512m -cp "$ROOT/tests/stores/target/test-classes:$(cat "$ROOT/tests/stores/target/test-class-path")" io.cadastre.stores.StoresMain \
     "$WORK/stores" "$@" <"$WORK/stores.in" >"$WORK/stores.out" 2>"$WORK/stores.err" &
   STORES=$!
   # It ends when nobody holds the other end of its input any more: when this script has ended. So start masters with `7>&-`.

@@ -80,23 +80,4 @@
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-journal</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
-  <build>
-    <plugins>
-      <!-- What `start_stores` of scripts/lib/harness.sh runs. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>class-path</id>
-            <phase>process-test-classes</phase>
-            <goals><goal>build-classpath</goal></goals>
-            <configuration>
-              <outputFile>${project.build.directory}/class-path</outputFile>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

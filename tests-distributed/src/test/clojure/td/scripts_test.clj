@@ -23,7 +23,7 @@
       (sh! "cp" "-RP" (io/file checkout "scripts") root)
       (write! root "pom.xml" "  <version>1</version>\n")
       (doseq [built ["dist/target/installation/cadastre-1/bin/cadastre" "bench/target/cadastre-bench-1.jar"
-                     "tests-distributed/target/cadastre-tests-distributed-1.jar"]]
+                     "tests-distributed/target/cadastre-tests-distributed-1.jar" "target/all-built"]]
         (write! root built ""))
       (doseq [[path body] (merge {"bench/measurements/planning" "echo measured \"$@\""} scripts)]
         (write! root path (str "#!/usr/bin/env bash\n# Summary.\n" body "\n")))

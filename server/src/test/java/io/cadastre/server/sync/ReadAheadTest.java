@@ -4,12 +4,17 @@ import static io.cadastre.server.sync.SyncFixture.AT_ONCE;
 import static java.util.concurrent.CompletableFuture.supplyAsync;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.cadastre.client.DeleteOptions;
 import io.cadastre.client.MountOptions;
 import io.cadastre.client.ReadOptions;
 import io.cadastre.core.api.proto.LoadType;
+import io.cadastre.core.path.NamespacePath;
 import io.cadastre.core.testing.Waits;
+import io.cadastre.server.lock.LockRequest;
+import io.cadastre.server.lock.LockTable;
+import io.cadastre.server.lock.LockedPaths;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.testing.Gate;
 import io.cadastre.ufs.testing.StoreOperation;
@@ -190,6 +195,30 @@ class ReadAheadTest {
     assertThat(fourth.get(Waits.TIMEOUT_SECONDS, SECONDS)).hasSize(800 + FILES.size());
     assertThat(third.get(Waits.TIMEOUT_SECONDS, SECONDS)).isEqualTo(FILES);
     assertThat(sync.store.requests(StoreOperation.STATUS)).isEqualTo(lookups);
+  }
+
+  /** The listing of the table holds such a lock while it writes the partition's own entry. */
+  @Test
+  void theFilesOfADirectoryThatWasLockedShareTheirLookups() throws Exception {
+    for (int i = 0; i < 100; i++) {
+      sync.store.write(key(3) + "/part-" + i, 1);
+    }
+    start(false);
+    LockTable locks = sync.master.leadership().locks();
+    Gate own = sync.store.faults().on(StoreOperation.PAGE).at(key(3)).times(1).pauseAfter();
+    CompletableFuture<List<String>> listed = supplyAsync(() -> names(3, AN_HOUR), this::inThread);
+    own.awaitArrival();
+    long before = requests();
+
+    LockedPaths directory =
+        locks.tryAcquire(LockRequest.forWrite(NamespacePath.of("/m/" + key(3)))).orElseThrow();
+    try (directory) {
+      own.release();
+      await().atMost(Waits.TIMEOUT).until(() -> locks.snapshot(0).waiting() > 0);
+    }
+
+    assertThat(listed.get(Waits.TIMEOUT_SECONDS, SECONDS)).hasSize(100 + FILES.size());
+    assertThat(requests() - before).isLessThanOrEqualTo(2);
   }
 
   private void inThread(Runnable task) {

@@ -75,34 +75,21 @@ final class SecondPass {
 
   /** Settles these entries. Those that are skipped are counted in the progress. */
   void run(List<Pending> entries) throws InterruptedException {
-    List<Pending> locked = new ArrayList<>();
     boolean done = false;
     try {
-      for (int from = 0; from < entries.size(); from += SharedLookups.MAX_ENTRIES) {
-        for (Pending pending :
-            settleTogether(
-                entries.subList(
-                    from, Math.min(entries.size(), from + SharedLookups.MAX_ENTRIES)))) {
-          Optional<LockedPaths> locks = tryLock(pending);
+      List<Pending> locked = settleUnlocked(entries);
+      // One lock on a directory blocks all of its entries, so the end of one wait can free the
+      // others. Doubling the waits limits the attempts if each entry has a lock of its own.
+      for (int waits = 1; !locked.isEmpty(); waits *= 2) {
+        int awaited = Math.min(waits, locked.size());
+        for (Pending pending : locked.subList(0, awaited)) {
+          Optional<LockedPaths> locks = await(pending);
           if (locks.isPresent()) {
             decide(pending, locks.get(), Optional.empty());
-          } else {
-            locked.add(pending);
-          }
-          if (isFull()) {
             send();
           }
         }
-        send();
-      }
-      // The batches that were just sent may hold the locks of the remaining entries.
-      inFlight.drain();
-      for (Pending pending : locked) {
-        Optional<LockedPaths> locks = await(pending);
-        if (locks.isPresent()) {
-          decide(pending, locks.get(), Optional.empty());
-          send();
-        }
+        locked = settleUnlocked(locked.subList(awaited, locked.size()));
       }
       done = true;
     } finally {
@@ -115,6 +102,30 @@ final class SecondPass {
       records.clear();
       directories.clear();
     }
+  }
+
+  /** Settles the entries whose locks are free, and returns the others. */
+  private List<Pending> settleUnlocked(List<Pending> entries) throws InterruptedException {
+    List<Pending> locked = new ArrayList<>();
+    for (int from = 0; from < entries.size(); from += SharedLookups.MAX_ENTRIES) {
+      for (Pending pending :
+          settleTogether(
+              entries.subList(from, Math.min(entries.size(), from + SharedLookups.MAX_ENTRIES)))) {
+        Optional<LockedPaths> locks = tryLock(pending);
+        if (locks.isPresent()) {
+          decide(pending, locks.get(), Optional.empty());
+        } else {
+          locked.add(pending);
+        }
+        if (isFull()) {
+          send();
+        }
+      }
+      send();
+    }
+    // The batches that were just sent may hold the locks of the remaining entries.
+    inFlight.drain();
+    return locked;
   }
 
   private Optional<LockedPaths> tryLock(Pending pending) {

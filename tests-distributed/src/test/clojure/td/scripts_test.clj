@@ -15,7 +15,7 @@
     (spit file text)
     (.setExecutable file true)))
 
-(defn- with-scripts
+(defn with-scripts
   "Calls f with the root of a checkout that looks built and has these scripts, {path body}."
   [scripts f]
   (let [root (str/trim (sh! "mktemp" "-d"))]
@@ -75,6 +75,17 @@
           (is (= [] (remove #(= 77 (first (run %))) names)))
           (is (= [[77 "leader-kills --seed 7\n"] [77 "large-load --seed 7\n"] [77 "simulation --seed 7\n"]]
                  (map run ["foundation-2" "sync-3" "model"])))
-          (is (= [77 (str "The measurement 'restart' was replaced. Running: scripts/bench large-lake --small (ignored: --seed 7)\n"
-                          "bench large-lake --small\n")]
+          (is (= [77 (str "The measurement 'restart' was replaced. Running: scripts/bench large-lake --small --files 100000"
+                          " (ignored: --seed 7)\nbench large-lake --small --files 100000\n")]
                  (sh (str root "/scripts/prove/foundation-5") "--seed" 7 "--small"))))))))
+
+(deftest a-replaced-measurement-keeps-its-size-and-options
+  (with-scripts {"scripts/bench" "echo \"$@\""
+                 "old" "source \"${0%/*}/scripts/lib/catalog.sh\"; exec_if_replaced \"$@\" 2>/dev/null"}
+    (fn [root]
+      (doseq [[old new] {"uneven-lake" "large-lake --files 5000000"
+                         "uneven-lake --small --files 7" "large-lake --small --files 7"
+                         "restart --base-port=9 --dir d" "large-lake --base-port 9 --files 1000000"
+                         "secure-rates --small --warm-up 5" "--tls --quick --warm-up 5"
+                         "operations --callers 8 --json f --seconds=2 -Dk=v" "--json f --seconds 2 -Dk=v"}]
+        (is (= (str new "\n") (apply sh! (str root "/old") (str/split old #" "))))))))

@@ -3,6 +3,7 @@ package io.cadastre.bench;
 import io.cadastre.bench.cluster.ProcessCluster;
 import io.cadastre.bench.load.Workspace;
 import io.cadastre.client.MetadataClient;
+import io.cadastre.client.MetadataClientBuilder;
 import java.io.IOException;
 import java.time.Duration;
 
@@ -31,12 +32,16 @@ public final class BenchSession implements AutoCloseable {
 
   /** A client for this cluster with room for the largest loads. */
   public static MetadataClient client(ProcessCluster cluster) {
+    return builder(cluster).build();
+  }
+
+  /** The builder of {@link #client(ProcessCluster)}. */
+  public static MetadataClientBuilder builder(ProcessCluster cluster) {
     return MetadataClient.builder()
         .masters(cluster.addresses())
         .user(System.getProperty("user.name"))
         .callTimeout(CALL_TIMEOUT)
-        .maxOutstanding(32_768)
-        .build();
+        .maxOutstanding(32_768);
   }
 
   public ProcessCluster cluster() {

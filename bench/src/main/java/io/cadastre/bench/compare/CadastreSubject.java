@@ -27,10 +27,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** The masters and the Java client of the installation that is on the class path. */
-public final class CadastreSubject implements Subject {
+public class CadastreSubject implements Subject {
   private static final FileOptions COMPLETE = FileOptions.DEFAULT.withComplete(true);
 
   private final HttpCalls httpCalls = new HttpCalls();
@@ -57,17 +58,26 @@ public final class CadastreSubject implements Subject {
   public void start(Plan plan) throws IOException {
     List<String> options =
         plan.masterOptions().isEmpty() ? MasterJvm.DEFAULT_OPTIONS : plan.masterOptions();
-    cluster = new ProcessCluster(plan.servers(), 3, plan.basePort(), options, plan.configuration());
+    cluster = new ProcessCluster(plan.servers(), 3, plan.basePort(), options, configure(plan));
     cluster.format();
     // One by one, because ProcessCluster.start() would first build a class data archive.
     for (String master : cluster.names()) {
       cluster.start(master);
     }
-    client = BenchSession.client(cluster);
+    client = connect(cluster);
     cluster.awaitServing(client);
     writableStore = plan.writableStore();
     mount(Place.READ_ONLY_MOUNT, plan.lakeStore());
     mount(Place.WRITABLE_MOUNT, writableStore);
+  }
+
+  /** Returns the masters' configuration, and creates the files that it names. */
+  Map<String, String> configure(Plan plan) throws IOException {
+    return plan.configuration();
+  }
+
+  MetadataClient connect(ProcessCluster started) throws IOException {
+    return BenchSession.client(started);
   }
 
   private void mount(Place place, Path store) {

@@ -39,6 +39,11 @@ public final class Comparison implements Callable<Integer> {
   private boolean peers;
 
   @Option(
+      names = "--tls",
+      description = "Also measure the Java client's workloads with TLS and a token.")
+  private boolean tls;
+
+  @Option(
       names = "--baseline",
       paramLabel = "DIR",
       description = "Also measure this installation, or built checkout, of Cadastre.")
@@ -167,6 +172,9 @@ public final class Comparison implements Callable<Integer> {
 
   private List<Contender> contenders(Path checkout) throws IOException, InterruptedException {
     List<Contender> contenders = new ArrayList<>(List.of(Contender.thisBuild()));
+    if (tls) {
+      contenders.add(Contender.withTls());
+    }
     if (baseline != null) {
       try {
         contenders.add(Contender.baseline(baseline));

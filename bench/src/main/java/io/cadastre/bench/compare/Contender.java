@@ -34,6 +34,12 @@ record Contender(String label, String subject, String classPath, List<String> jv
     return new Contender("Cadastre", CadastreSubject.class.getName(), classPath, logging);
   }
 
+  /** The build that this JVM runs, with TLS and a token. */
+  static Contender withTls() {
+    Contender plain = thisBuild();
+    return new Contender("TLS", TlsSubject.class.getName(), plain.classPath, plain.jvmOptions);
+  }
+
   /**
    * Another version of Cadastre, with its own masters, client and default JVM options.
    *

@@ -315,6 +315,38 @@ tests:
           - {value: 1, labels: '{alertname="CadastreSlowCommits",job="cadastre"}'}
           - {value: 1, labels: '{alertname="CadastreStoreUnusable",job="cadastre",instance="c",check="store"}'}
 
+  - name: no master can use a store
+    interval: 1m
+    input_series:
+      - *up
+      - *leader
+      - {series: 'cadastre_fitness_problems{job="cadastre",instance="a",check="store"}', values: 1x20}
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CadastreStoreUnusable",severity="warning"}'}
+          - {value: 1, labels: '{alertname="CadastreStoreUnusable",severity="critical"}'}
+
+  - name: one of two gateways is down, and then both
+    interval: 1m
+    input_series:
+      - *up
+      - *leader
+      - {series: 'up{job="gateway-cadastre",instance="g"}', values: 0x20}
+      - {series: 'up{job="gateway-cadastre",instance="h"}', values: 1x10 0x10}
+      - {series: 'cadastre_gateway_ready{job="gateway-cadastre",instance="h"}', values: 1x10 stale}
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CadastreGatewayDown",severity="warning"}'}
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {value: 2, labels: '{alertname="CadastreGatewayDown",severity="warning"}'}
+          - {value: 1, labels: '{alertname="CadastreGatewayDown",severity="critical"}'}
+
   - name: gateways; one is healthy and refuses unsupported calls, one is down, and one has lost the masters
     interval: 1m
     input_series:
@@ -332,6 +364,7 @@ tests:
       - expr: *firing
         eval_time: 20m
         exp_samples:
+          - {value: 1, labels: '{alertname="CadastreGatewayDown",job="gateway-cadastre"}'}
           - {value: 1, labels: '{alertname="CadastreGatewayDown",job="gateway-cadastre",instance="down"}'}
           - {value: 1, labels: '{alertname="CadastreGatewayDown",job="gateway-cadastre",instance="lost"}'}
           - {value: 1, labels: '{alertname="CadastreGatewayErrors",job="gateway-cadastre"}'}

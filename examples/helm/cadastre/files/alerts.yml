@@ -256,6 +256,13 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: {{ $labels.instance }} cannot read {{ $value }} of the mounts. Run `cadastre health`."
           runbook: docs/operating/alerts.md#cadastrestoreunusable
+      - alert: CadastreStoreUnusable
+        expr: max by (job) (cadastre_fitness_problems{check="store"} > 0 and on (job, instance) cadastre_raft_leader == 1)
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }}: the leader cannot read {{ $value }} of the mounts. Their syncs and changes fail."
+          runbook: docs/operating/alerts.md#cadastrestoreunusable
       - alert: CadastreUnsettledChange
         expr: max by (job) (cadastre_intents_unsettled) > 0
         for: 15m
@@ -271,6 +278,13 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.job }}: {{ $labels.instance }} is down, or cannot reach the masters."
+          runbook: docs/operating/alerts.md#cadastregatewaydown
+      - alert: CadastreGatewayDown
+        expr: group by (job) (up{job=~"gateway-cadastre(-.+)?"}) unless on (job) cadastre_gateway_ready == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }}: no gateway is ready. Requests of S3 clients fail."
           runbook: docs/operating/alerts.md#cadastregatewaydown
       - alert: CadastreGatewayErrors
         expr: |

@@ -86,6 +86,18 @@ class QuickstartTest {
   }
 
   @Test
+  void runsThroughASymbolicLink() throws Exception {
+    Path installed = Files.createDirectory(directory.resolve("installed"));
+    Files.move(directory.resolve("lib"), installed.resolve("lib"));
+    Files.move(directory.resolve("quickstart"), installed.resolve("quickstart"));
+    Files.createSymbolicLink(directory.resolve("quickstart"), Path.of("installed/quickstart"));
+
+    Result result = run(0);
+
+    assertThat(result.exit()).as(result.err()).isZero();
+  }
+
+  @Test
   void mountsADirectoryThatHoldsItsOwn() throws Exception {
     Result result = run(0, directory);
 

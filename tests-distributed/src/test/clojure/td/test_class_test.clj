@@ -7,8 +7,10 @@
             [td.shell :refer [sh sh!]]))
 
 (def ^:private files
-  {"bin/mvn" "mkdir -p m/target/{test-classes,maven-status/compiler/compile/default}
-              find \"$PWD/m/src\" -name '*.java' >m/target/maven-status/compiler/compile/default/inputFiles.lst
+  {"bin/mvn" "status=m/target/maven-status/compiler/compile/default
+              mkdir -p m/target/test-classes $status
+              find \"$PWD/m/src\" -name '*.java' | tee $status/inputFiles.lst >$status/createdFiles.lst
+              [ ! -e compile-error ] || { : >$status/createdFiles.lst; rm compile-error; exit 1; }
               [ ! -e edit-during-build ] || { touch -d \"@$(date +%s.%N)\" m/src/main/java/p/Limits.java; rm edit-during-build; }
               echo library.jar >m/target/test-class-path"
    "bin/javac" "[ $1 = -version ] && echo javac 17 || printf '%s\\n' \"$@\" | grep -o '[A-Za-z]*[.]java$'"
@@ -30,7 +32,8 @@
     (fn [root]
       (spit (io/file root "pom.xml") "<module>m</module>\n" :append true)
       (sh! "find" root "-exec" "touch" "-h" "-d" "1 hour ago" "{}" "+")
-      (f root #(apply sh "env" "-u" "JAVA_HOME" (str "PATH=" root "/bin:" (System/getenv "PATH")) (str root "/scripts/test") %&)))))
+      (f root #(apply sh "env" "-u" "JAVA_HOME" (str "TMPDIR=" root) (str "PATH=" root "/bin:" (System/getenv "PATH"))
+                      (str root "/scripts/test") %&)))))
 
 (defn- compiled [[_ out]] (set (re-seq #"\w+(?=\.java)" out)))
 
@@ -53,6 +56,15 @@
         (is (= #{"Added"} (compiled (run "LimitsTest"))))
         (io/delete-file added)
         (is (= [true false] (mapv ran-maven? [(run "LimitsTest") (run "LimitsTest")])))))))
+
+(deftest a-failed-build-is-repeated
+  (with-module
+    (fn [root run]
+      (run "LimitsTest")
+      (io/delete-file (io/file root "m/src/main/java/q/Caller.java"))
+      (spit (io/file root "compile-error") "")
+      (is (= 1 (first (run "LimitsTest"))))
+      (is (ran-maven? (run "LimitsTest"))))))
 
 (deftest a-mistyped-method-fails-beside-a-test-that-passes
   (with-module

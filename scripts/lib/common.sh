@@ -19,11 +19,21 @@ check_tools() {
   [ "${java_version:-0}" -ge 17 ] || die "A JDK 17 is needed; javac is version ${java_version:-unknown}. On Debian: apt-get install openjdk-17-jdk-headless"
 }
 
+# Whether this file is missing, or older than a pom, a source of the product, or something in the other directories.
+is_outdated() { # file, patterns of directories relative to the root...
+  local directory sources=(-name pom.xml)
+  for directory in '*/src/main' dist/src examples python/cadastre_fsspec "${@:2}"; do
+    sources+=(-o -path "./$directory" -o -path "./$directory/*")
+  done
+  # Only the time of its directory shows that a source was deleted or renamed. But Python's cache changes that time too.
+  [ ! -e "$1" ] || [ -n "$(cd "$ROOT" && find . \( -name target -o -name __pycache__ \) -prune -o \
+    \( "${sources[@]}" \) -newer "$1" ! -exec test -e '{}/__pycache__' \; -print -quit)" ]
+}
+
 # Builds the installation if it is missing or older than a source. With --quickstart it leaves out static analysis, tests and the tarball.
 build_if_needed() { # [--quickstart]
   check_tools
-  if [ ! -x "$INSTALLATION/bin/cadastre" ] || [ -n "$(find "$ROOT" -path "$ROOT/*/target" -prune -o \
-      \( -name '*.java' -o -name '*.proto' -o -name 'pom.xml' \) -newer "$INSTALLATION/bin/cadastre" -print -quit)" ]; then
+  if is_outdated "$INSTALLATION/bin/cadastre"; then
     if [ "${1:-}" = --quickstart ]; then
       say "Building (the first build also downloads libraries)"
       maven_with_progress -Pquickstart -T 1C -pl dist -am package
@@ -38,12 +48,6 @@ build_if_needed() { # [--quickstart]
 BENCH_JAR=$ROOT/bench/target/cadastre-bench-$VERSION.jar
 BENCH_CLASS_PATH="$BENCH_JAR:$ROOT/bench/target/lib/*"
 CHECKS_JAR=$ROOT/tests-distributed/target/cadastre-tests-distributed-$VERSION.jar
-
-# Whether this file is missing, or older than a pom or a source of the main code.
-is_outdated() {
-  [ ! -e "$1" ] || [ -n "$(find "$ROOT" -path "$ROOT/*/target" -prune -o \
-    \( -path '*/src/main/*' -o -name pom.xml \) -type f -newer "$1" -print -quit)" ]
-}
 
 # Runs Maven in this checkout, after any other run that was started this way: they share the target directories.
 maven() {
@@ -105,8 +109,7 @@ ALL_BUILT=$ROOT/target/all-built
 # Builds every module with its tests. A later build would delete classes that another check is using.
 build_checks() {
   check_tools
-  if is_outdated "$ALL_BUILT" || [ ! -e "$CHECKS_JAR" ] || [ ! -e "$BENCH_JAR" ] || [ -n "$(find "$ROOT" -path "$ROOT/*/target" -prune -o \
-      -path '*/src/test/*' -type f -not -name '*.pyc' -newer "$ALL_BUILT" -print -quit)" ]; then
+  if is_outdated "$ALL_BUILT" '*/src/test' || [ ! -e "$CHECKS_JAR" ] || [ ! -e "$BENCH_JAR" ]; then
     say "Building (the first build takes a few minutes)"
     rm -rf "$ROOT/bench/target/lib"
     local start

@@ -15,11 +15,7 @@ cache_debian() { # archive, packages separated by commas
 cache_java() { cache_debian "$JAVA_ROOT" passwd,curl,openjdk-17-jre-headless; }
 
 TARBALL=$ROOT/dist/target/cadastre-$VERSION.tar.gz
-build_tarball() {
-  if is_outdated "$TARBALL" || [ -n "$(find "$ROOT/examples" -type f -newer "$TARBALL" -print -quit)" ]; then
-    maven -q -DskipTests -pl dist -am package
-  fi
-}
+build_tarball() { ! is_outdated "$TARBALL" || maven -q -DskipTests -pl dist -am package; }
 
 # Unpacks the tarball, and makes it the current directory.
 enter_tarball() {

@@ -89,3 +89,19 @@
                          "secure-rates --small --warm-up 5" "--tls --quick --warm-up 5"
                          "operations --callers 8 --json f --seconds=2 -Dk=v" "--json f --seconds 2 -Dk=v"}]
         (is (= (str new "\n") (apply sh! (str root "/old") (str/split old #" "))))))))
+
+(deftest every-change-of-a-source-causes-a-build
+  (doseq [[change builds] {"true" false
+                           "mkdir python/cadastre_fsspec/__pycache__ && touch python/cadastre_fsspec/__pycache__/a.pyc" false
+                           "touch core/src/main/java/A.java" true
+                           "rm core/src/main/java/A.java" true
+                           "mv core/src/main/java/{A,B}.java" true
+                           "touch core/src/main/resources/page.html" true
+                           "touch python/cadastre_fsspec/a.py" true}]
+    (with-scripts {"core/src/main/java/A.java" ""
+                   "core/src/main/resources/page.html" ""
+                   "python/cadastre_fsspec/a.py" ""
+                   "build" (str "cd \"${0%/*}\"; source scripts/lib/common.sh; check_tools() { :; }; maven() { :; }\n"
+                                "find . -exec touch -h -d 2020-01-01 {} +\n" change "\nbuild_if_needed")}
+      (fn [root]
+        (is (= builds (str/includes? (sh! (str root "/build")) "Building")) change)))))

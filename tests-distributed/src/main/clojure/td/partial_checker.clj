@@ -11,8 +11,6 @@
 
 (defn limit-s "The longest pause of writes that a fault on one master may cause." [fault] (if (:slow? (faults fault)) 60 20))
 
-(def target-s "The pause that a fault should not exceed, unless it is :slow?." 5)
-
 (def ^:private stall-ns "Writes are not fast if they pause this long. A slow disk stalls for 3 s." (* 2 second-ns))
 
 (def ^:private steady-ns "Writes are fast again once they have not stalled for this long." (* 4 second-ns))

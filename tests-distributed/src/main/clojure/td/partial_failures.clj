@@ -109,9 +109,7 @@
 
 (defn- row [{:keys [fault target pause-ms leader-changes restarts valid? problems]}]
   (format row-format (name fault) (name target) (format "%.1f s" (/ pause-ms 1000.0)) leader-changes restarts
-          (cond (not (true? valid?)) (str "WRONG " (str/join "; " problems))
-                (or (= :all target) (:slow? (faults fault)) (<= pause-ms (* 1000 verdict/target-s))) "ok"
-                :else (str "ok, but over the target of " verdict/target-s " s"))))
+          (if (true? valid?) "ok" (str "WRONG " (str/join "; " problems)))))
 
 (defn- report [{:keys [episodes stalls unexamined] :as results}]
   (concat [(str "Cluster " (:name results) ", under 9 writers")

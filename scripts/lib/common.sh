@@ -21,13 +21,13 @@ check_tools() {
 
 # Whether this file is missing, or older than a pom, a source of the product, or something in the other directories.
 is_outdated() { # file, patterns of directories relative to the root...
-  local directory sources=(-name pom.xml)
+  local directory source_filter=(-name pom.xml)
   for directory in '*/src/main' dist/src examples python/cadastre_fsspec "${@:2}"; do
-    sources+=(-o -path "./$directory" -o -path "./$directory/*")
+    source_filter+=(-o -path "./$directory" -o -path "./$directory/*")
   done
   # Only the time of its directory shows that a source was deleted or renamed. But Python's cache changes that time too.
   [ ! -e "$1" ] || [ -n "$(cd "$ROOT" && find . \( -name target -o -name __pycache__ \) -prune -o \
-    \( "${sources[@]}" \) -newer "$1" ! -exec test -e '{}/__pycache__' \; -print -quit)" ]
+    \( "${source_filter[@]}" \) -newer "$1" ! -exec test -e '{}/__pycache__' \; -print -quit)" ]
 }
 
 # Builds the installation if it is missing or older than a source. With --quickstart it leaves out static analysis, tests and the tarball.

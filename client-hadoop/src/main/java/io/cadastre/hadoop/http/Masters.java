@@ -169,9 +169,11 @@ public final class Masters {
       if (retry == Refusal.Retry.LIMITED) {
         limitedAnswers++;
       }
+      // Rounded up, so that the shortest timeout, 1 ms, never allows a second round of attempts.
+      long elapsedMillis = (System.nanoTime() - start) / NANOS + 1;
       if (retry == Refusal.Retry.NEVER
           || limitedAnswers == MAX_LIMITED_ANSWERS
-          || (attempt >= masters.size() && System.nanoTime() - start > timeoutMillis * NANOS)) {
+          || (attempt >= masters.size() && elapsedMillis >= timeoutMillis)) {
         throw maybeDone ? unknown(failure) : failure;
       }
       if (retry == Refusal.Retry.LIMITED || attempt % masters.size() == 0) {

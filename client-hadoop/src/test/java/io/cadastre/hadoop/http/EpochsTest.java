@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
 /** After a recovery, changes go only to the higher epoch. */
@@ -70,7 +71,8 @@ class EpochsTest {
     assertThat(changes).containsExactly("2: 2 c g");
   }
 
-  @Test
+  /** Repeated, because only compiled code tries both masters in less than a millisecond. */
+  @RepeatedTest(100)
   void anOldMasterGetsNoChangeThoughItComesFirstAndTheNewOneIsDown() throws IOException {
     oldMasterGetsNoChange("c");
   }

@@ -25,8 +25,9 @@
 ;; Until then a workload lays its foundations.
 (def ^:private honest-until 80)
 
-;; One lie in so many occasions. Most second applications are refused, so there must be many.
-(def ^:private odds {:double-apply 3})
+;; One lie in so many occasions. Most second applications are refused, and most lost writes to a register are overwritten before
+;; a read, so there must be many of both.
+(def ^:private odds {:double-apply 3 :lost-write 5})
 
 (defn- lie? [{:keys [switches ^java.util.Random random world]} switch]
   (and (switches switch)

@@ -2,7 +2,6 @@ package io.cadastre.stores;
 
 import static io.cadastre.stores.GatewayFixture.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.awaitility.Awaitility.await;
 
 import io.cadastre.core.memory.MemoryBound;
@@ -12,8 +11,10 @@ import io.cadastre.server.http.transport.RawClient;
 import io.cadastre.server.testing.Series;
 import io.cadastre.ufs.s3.MemoryBucket;
 import io.cadastre.ufs.s3.MemoryS3;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,48 +83,45 @@ class GatewayStalledClientsTest {
     lake.load();
     String request = lake.signed("GET", "/bucket?list-type=2&prefix=" + ROOT + DIRECTORY, "");
     Response slow = begin(request);
-    Response oldest = begin(request);
+    List<Response> stalled = new ArrayList<>();
     long pages = MemoryBudget.ofProcess().bytes(MemoryBound.GATEWAY_DOCUMENTS) / slow.length();
     while (clients.size() < pages) {
-      begin(request);
+      stalled.add(begin(request));
     }
     slow.client().skip(STEP_BYTES);
 
-    begin(request);
+    stalled.add(begin(request));
 
     assertThat(lake.list(alice, DIRECTORY)).hasSize(KEYS);
     slow.client().skip(slow.length() - STEP_BYTES);
-    assertCutOff(oldest);
+    assertEachDisconnectCutOffOneOf(stalled);
   }
 
   @Test
   void stalledDownloadsDisplaceNeitherAnotherUserNorASlowReader() throws IOException {
     int connections = 32;
+    int steps = connections + 8;
     startGateway(connections);
     memory.bucket.write(ROOT + "shared/large", "x".repeat(8 * STEP_BYTES));
+    memory.bucket.write(ROOT + "shared/larger", "x".repeat((steps + 2) * STEP_BYTES));
     String request = lake.signed("GET", "/bucket/" + ROOT + "shared/large", "");
-    Response slow = begin(request);
-    Response oldest = begin(request);
-    int steps = 0;
-    while (clients.size() < connections + 8) {
-      begin(request);
+    Response slow = begin(lake.signed("GET", "/bucket/" + ROOT + "shared/larger", ""));
+    List<Response> stalled = new ArrayList<>();
+    for (int step = 0; step < steps; step++) {
+      stalled.add(begin(request));
       // Connections beyond the limit would be refused before they can stall.
       await()
           .pollInterval(Duration.ofMillis(2))
           .until(() -> metric("cadastre_gateway_connections") < connections - 1);
-      if (clients.size() % 10 == 0) {
-        slow.client().skip(STEP_BYTES);
-        steps++;
-      }
+      slow.client().skip(STEP_BYTES);
     }
 
     assertThat(metric("cadastre_memory_used_bytes{bound=\"gateway_downloads\"}"))
         .isPositive()
         .isLessThanOrEqualTo(metric("cadastre_memory_limit_bytes{bound=\"gateway_downloads\"}"));
-    assertThat(metric("cadastre_memory_disconnects_total")).isPositive();
-    assertThat(lake.get(alice, "shared/large").length()).isEqualTo(slow.length());
+    assertThat(lake.get(alice, "shared/large").length()).isEqualTo(8 * STEP_BYTES);
     slow.client().skip(slow.length() - steps * STEP_BYTES);
-    assertCutOff(oldest);
+    assertEachDisconnectCutOffOneOf(stalled);
   }
 
   private Response begin(String request) throws IOException {
@@ -135,8 +133,17 @@ class GatewayStalledClientsTest {
     return new Response(client, Integer.parseInt(head.headers().get("Content-Length")));
   }
 
-  private static void assertCutOff(Response response) {
-    assertThatIOException().isThrownBy(() -> response.client().skip(response.length()));
+  /** Which ones is not fixed, because responses do not stall in the order in which they began. */
+  private void assertEachDisconnectCutOffOneOf(List<Response> stalled) throws IOException {
+    long cutOff = 0;
+    for (Response response : stalled) {
+      try {
+        response.client().skip(response.length());
+      } catch (EOFException | SocketException e) {
+        cutOff++;
+      }
+    }
+    assertThat(cutOff).isPositive().isEqualTo(metric("cadastre_memory_disconnects_total"));
   }
 
   private long metric(String series) {

@@ -347,16 +347,19 @@ class HttpListenerTest {
   }
 
   @Test
-  void theUserWithTheMostUnreadBytesLosesTheOldestConnection() throws Exception {
+  void theUserWithTheMostUnreadBytesLosesAConnection() throws Exception {
     start();
     List<Exchange> stalled = new ArrayList<>();
     for (String user : List.of("modest", "greedy", "greedy", "third")) {
       stalled.add(largeResponse(user));
     }
 
+    // Either of the two, because responses do not stall in the order in which they began.
     eventually(
-        () -> gauge(MetricNames.HTTP_BUFFERED_BYTES) / LARGE == 3 && !stalled.get(1).isOpen());
-    assertThat(stalled.stream().map(Exchange::isOpen)).containsExactly(true, false, true, true);
+        () ->
+            gauge(MetricNames.HTTP_BUFFERED_BYTES) / LARGE == 3
+                && stalled.get(1).isOpen() != stalled.get(2).isOpen());
+    assertThat(List.of(stalled.get(0), stalled.get(3))).allMatch(Exchange::isOpen);
     assertThat(dropped("memory_limit")).isEqualTo(1);
   }
 

@@ -22,7 +22,7 @@ check_tools() {
 # Whether this file is missing, or older than a pom, a source of the product, or something in the other directories.
 is_outdated() { # file, patterns of directories relative to the root...
   local directory source_filter=(-name pom.xml)
-  for directory in '*/src/main' dist/src examples python/cadastre_fsspec "${@:2}"; do
+  for directory in '*/src/main' dist/src conf examples python/cadastre_fsspec scripts/{quickstart,roll} "${@:2}"; do
     source_filter+=(-o -path "./$directory" -o -path "./$directory/*")
   done
   # Only the time of its directory shows that a source was deleted or renamed. But Python's cache changes that time too.

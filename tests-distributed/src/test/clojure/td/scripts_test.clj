@@ -97,9 +97,12 @@
                            "rm core/src/main/java/A.java" true
                            "mv core/src/main/java/{A,B}.java" true
                            "touch core/src/main/resources/page.html" true
+                           "touch conf/alerts.yml" true
+                           "touch scripts/quickstart" true
                            "touch python/cadastre_fsspec/a.py" true}]
     (with-scripts {"core/src/main/java/A.java" ""
                    "core/src/main/resources/page.html" ""
+                   "conf/alerts.yml" ""
                    "python/cadastre_fsspec/a.py" ""
                    "build" (str "cd \"${0%/*}\"; source scripts/lib/common.sh; check_tools() { :; }; maven() { :; }\n"
                                 "find . -exec touch -h -d 2020-01-01 {} +\n" change "\nbuild_if_needed")}

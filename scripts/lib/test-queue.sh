@@ -4,7 +4,7 @@
 # the $process_groups when it exits.
 # shellcheck disable=SC2154
 
-# Tests wait for more than half of their time, so there are more jobs than processors.
+# Tests wait for more than half of their time. Further jobs would only compete for the processors' caches.
 MAX_JOBS=$(($(nproc) * 5 / 2))
 
 # Surefire's options. Huge pages make page faults rarer, which are slow in a virtual machine, and javac has verified the classes.

@@ -110,7 +110,8 @@ final class SecondPass {
     for (int from = 0; from < entries.size(); from += SharedLookups.MAX_ENTRIES) {
       for (Pending pending :
           settleTogether(
-              entries.subList(from, Math.min(entries.size(), from + SharedLookups.MAX_ENTRIES)))) {
+              entries.subList(from, Math.min(entries.size(), from + SharedLookups.MAX_ENTRIES)),
+              locked)) {
         Optional<LockedPaths> locks = tryLock(pending);
         if (locks.isPresent()) {
           decide(pending, locks.get(), Optional.empty());
@@ -135,8 +136,14 @@ final class SecondPass {
         .tryAcquire(LockRequest.forWrite(pending.path()), context.run());
   }
 
-  /** Settles the entries that one shared request covers, and returns the others. */
-  private List<Pending> settleTogether(List<Pending> entries) throws InterruptedException {
+  /**
+   * Settles the entries that one shared request covers.
+   *
+   * @param locked receives the entries whose locks are taken, which can share a later request
+   * @return the entries that need a lookup of their own
+   */
+  private List<Pending> settleTogether(List<Pending> entries, List<Pending> locked)
+      throws InterruptedException {
     if (entries.size() < SharedLookups.MIN_ENTRIES) {
       return entries;
     }
@@ -146,7 +153,7 @@ final class SecondPass {
       for (Pending pending : entries) {
         tryLock(pending)
             .ifPresentOrElse(
-                locks -> taken.add(Map.entry(pending, locks)), () -> others.add(pending));
+                locks -> taken.add(Map.entry(pending, locks)), () -> locked.add(pending));
       }
       long index = context.stateIndex();
       Map<NamespacePath, StoreLookup> found =

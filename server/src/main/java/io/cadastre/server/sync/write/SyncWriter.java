@@ -34,8 +34,7 @@ import java.util.function.Consumer;
  * Journals decisions in batches, with several entries in flight. It checks each decision again
  * under the entry's lock, and writes it only if nothing newer is known about the entry. A newer
  * change is in the entry's row, and a newer response that found no difference is in {@link
- * Overlaps}. All other decisions, and those whose lock is taken, go to the {@link SecondPass}. Used
- * by one thread at a time.
+ * Overlaps}. All other decisions go to the {@link SecondPass}. Used by one thread at a time.
  */
 public final class SyncWriter extends Decisions {
   /** Limit on the marks, and on the new directories, that may wait for the journal. */
@@ -60,7 +59,8 @@ public final class SyncWriter extends Decisions {
   private final SyncPace.Worker pace;
   // These hold no locks, because the next page can take long.
   private final List<Pending> batch = new ArrayList<>();
-  private final List<Pending> busy = new ArrayList<>();
+  private final List<Pending> blocked = new ArrayList<>();
+  private final List<Pending> doubtful = new ArrayList<>();
   private final PlaceCheck places;
   private final DecisionRecords records;
   private final EntriesInFlight inFlight;
@@ -89,7 +89,7 @@ public final class SyncWriter extends Decisions {
   public void received(SyncTarget any, Observation observation, long index)
       throws InterruptedException {
     Overlaps.Conflicts conflicts = overlaps.received(any, observation, index);
-    busy.addAll(conflicts.lookups());
+    doubtful.addAll(conflicts.lookups());
     send(conflicts.invalidations());
   }
 
@@ -123,7 +123,7 @@ public final class SyncWriter extends Decisions {
   @Override
   void write(Pending pending) throws InterruptedException {
     if (pending.decision() instanceof SyncDecision.Return) {
-      busy.add(pending);
+      doubtful.add(pending);
       return;
     }
     batch.add(pending);
@@ -169,9 +169,27 @@ public final class SyncWriter extends Decisions {
   /** Waits for the entries in flight first, because they hold locks. */
   private void secondPasses() throws InterruptedException {
     inFlight.drain();
-    List<Pending> again = List.copyOf(busy);
-    busy.clear();
-    secondPass.run(again);
+    // One lock on a directory blocks all of its entries, but puts none in doubt. So only the first
+    // waits in the second pass, and the others are tried again without a lookup. Doubling the waits
+    // limits the attempts if each entry has a lock of its own.
+    for (int waits = 1; !blocked.isEmpty(); waits *= 2) {
+      secondPass.run(take(blocked, waits));
+      for (int left = blocked.size(); left > 0; ) {
+        List<Pending> again = take(blocked, Math.min(left, mostDecisions()));
+        left -= again.size();
+        journal(again);
+      }
+      inFlight.drain();
+    }
+    secondPass.run(take(doubtful, doubtful.size()));
+  }
+
+  /** Removes the first decisions from a list. */
+  private static List<Pending> take(List<Pending> from, int most) {
+    List<Pending> first = from.subList(0, Math.min(most, from.size()));
+    List<Pending> taken = List.copyOf(first);
+    first.clear();
+    return taken;
   }
 
   private void flushBatch() throws InterruptedException {
@@ -181,8 +199,14 @@ public final class SyncWriter extends Decisions {
     if (!context.how().onAccess()) {
       context.leadership().awaitCapacity();
     }
-    List<Pending> taken = List.copyOf(batch);
-    batch.clear();
+    journal(take(batch, batch.size()));
+    if (blocked.size() + doubtful.size() >= context.settings().batchRecords()) {
+      secondPasses();
+    }
+  }
+
+  /** Journals the decisions whose locks are free and whose order is certain. */
+  private void journal(List<Pending> taken) throws InterruptedException {
     Deque<Locked> locked = new ArrayDeque<>();
     boolean done = false;
     try {
@@ -200,9 +224,6 @@ public final class SyncWriter extends Decisions {
         // Some decisions may be unwritten, so these directories must not be marked as compared.
         taken.forEach(pending -> context.unsettled().add(pending.directoryId()));
       }
-    }
-    if (busy.size() >= context.settings().batchRecords()) {
-      secondPasses();
     }
   }
 
@@ -289,8 +310,7 @@ public final class SyncWriter extends Decisions {
     if (locks.isPresent()) {
       locked.add(new Locked(run, locks.get()));
     } else if (run.size() == 1) {
-      busy.addAll(run);
-
+      blocked.addAll(run);
     } else {
       run.forEach(pending -> lockRun(List.of(pending), locked));
     }
@@ -326,7 +346,7 @@ public final class SyncWriter extends Decisions {
       if (!absent.isAbsent(key)) {
         recheckMade(view, pending, view.get(Family.CHILDREN, key));
       } else if (places.mayHaveLeft(view, pending) || disputed.test(pending, null)) {
-        busy.add(pending);
+        doubtful.add(pending);
       } else {
         creates.add(pending);
       }
@@ -342,14 +362,14 @@ public final class SyncWriter extends Decisions {
       return List.of();
     }
     if (row == null || InodeRow.id(row) != decision.inodeId()) {
-      busy.add(pending);
+      doubtful.add(pending);
       return List.of();
     }
     // A directory's row changes with its entries too, and perhaps by this very run.
     if (pending.isOlderThan(row)
         || InodeRow.isDirectory(row) && !decision.isUpdate()
         || overlaps.disputes(pending).test(pending, row)) {
-      busy.add(pending);
+      doubtful.add(pending);
       return List.of();
     }
     return records.of(view, pending, row);
@@ -360,7 +380,7 @@ public final class SyncWriter extends Decisions {
     if (pending.agreesWith(row) || !context.modeIn(view, pending.directoryId()).decides(row)) {
       context.progress().add(Count.SKIPPED);
     } else {
-      busy.add(pending);
+      doubtful.add(pending);
     }
   }
 }

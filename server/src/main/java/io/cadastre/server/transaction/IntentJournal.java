@@ -54,8 +54,7 @@ public final class IntentJournal {
                     .settled(
                         settled,
                         new Applied(
-                            StoredAnswers.done(effect.getAnswer()), index, leadership.term()),
-                        null);
+                            StoredAnswers.done(effect.getAnswer()), index, leadership.term()));
               }
               // Otherwise the term has ended, which has released its locks and failed its callers.
             });
@@ -87,7 +86,7 @@ public final class IntentJournal {
         .whenComplete(
             (index, failure) -> {
               if (failure == null) {
-                leadership.intents().settled(settled, null, answer);
+                leadership.intents().settledAsFailed(settled, index, answer);
               }
             });
   }

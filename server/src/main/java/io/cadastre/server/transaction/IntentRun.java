@@ -262,7 +262,7 @@ final class IntentRun {
                 outcome.unknown(MetadataExceptions.unwrap(failure));
                 return;
               }
-              leadership.intents().ended();
+              leadership.intents().endedWithoutEffect(intent, index);
               outcome.failed(
                   error.code() == ErrorCode.OUTCOME_UNKNOWN
                       ? new MetadataException(ErrorCode.UNAVAILABLE, error.getMessage())

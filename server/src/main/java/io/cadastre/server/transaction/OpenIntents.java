@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class OpenIntents {
   private final AtomicInteger open = new AtomicInteger();
   private final Set<UnsettledIntent> unsettled = ConcurrentHashMap.newKeySet();
+  private final FailedChanges failed = new FailedChanges();
 
   /** An intent of this term was applied. */
   void opened() {
@@ -35,6 +36,16 @@ public final class OpenIntents {
   /** An intent of this term was ended. */
   void ended() {
     open.decrementAndGet();
+  }
+
+  /** An intent was ended at this state index without its effect. It still holds its locks. */
+  void endedWithoutEffect(OpenIntent intent, long index) {
+    failed.add(intent, index);
+    ended();
+  }
+
+  public FailedChanges failed() {
+    return failed;
   }
 
   /**
@@ -126,15 +137,18 @@ public final class OpenIntents {
     return unsettled.stream().filter(intent -> intent.begin(now)).toList();
   }
 
-  /** The outcome is known and journaled: frees the locks and answers who waits. */
-  void settled(UnsettledIntent intent, Applied applied, MetadataException failure) {
+  /** The effect is journaled: frees the locks and responds to the waiting caller. */
+  void settled(UnsettledIntent intent, Applied applied) {
     unsettled.remove(intent);
     ended();
-    if (failure == null) {
-      intent.outcome().done(applied);
-    } else {
-      intent.outcome().failed(failure);
-    }
+    intent.outcome().done(applied);
+  }
+
+  /** Like {@link #settled}, but the intent has ended at this state index with an error. */
+  void settledAsFailed(UnsettledIntent intent, long index, MetadataException failure) {
+    unsettled.remove(intent);
+    endedWithoutEffect(intent.intent(), index);
+    intent.outcome().failed(failure);
   }
 
   /** Whether this operation has an intent that is not ended, of any term. */

@@ -185,11 +185,12 @@ public final class StepRunner {
   }
 
   private void ended(long index, OperationAnswer answer, MetadataException error) {
-    Applied applied = null;
-    if (error == null) {
-      journal.failpoints().hit(Failpoints.Point.EFFECT_APPLIED);
-      applied = new Applied(StoredAnswers.done(answer), index, leadership.term());
+    if (error != null) {
+      leadership.intents().settledAsFailed(unsettled, index, error);
+      return;
     }
-    leadership.intents().settled(unsettled, applied, error);
+    journal.failpoints().hit(Failpoints.Point.EFFECT_APPLIED);
+    Applied applied = new Applied(StoredAnswers.done(answer), index, leadership.term());
+    leadership.intents().settled(unsettled, applied);
   }
 }

@@ -14,6 +14,7 @@ import io.cadastre.server.sync.compare.SyncDecision;
 import io.cadastre.server.sync.run.Observation;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncTarget;
+import io.cadastre.server.transaction.FailedChanges;
 import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.ufs.spi.UfsStatus;
 import java.util.ArrayList;
@@ -107,11 +108,29 @@ final class Overlaps {
   }
 
   /**
-   * Tests whether another run has confirmed an entry since the request of this decision. The test
-   * takes a decision of the same directory and request, and the entry's row or null. The caller
-   * must hold the locks.
+   * Tests whether, since the request of this decision, another run has confirmed an entry or a
+   * change of it has failed. The test takes a decision of the same directory and request, and the
+   * entry's row or null. The caller must hold the locks.
    */
   BiPredicate<Pending, byte[]> disputes(Pending first) {
+    List<NamespacePath> failed =
+        context
+            .leadership()
+            .intents()
+            .failed()
+            .since(first.directory().path(), first.listingIndex());
+    BiPredicate<Pending, byte[]> confirmed = confirmedByOthers(first);
+    if (failed.isEmpty()) {
+      return confirmed;
+    }
+    return confirmed.or(
+        (pending, row) -> {
+          NamespacePath path = pending.path();
+          return failed.stream().anyMatch(changed -> FailedChanges.overlap(changed, path));
+        });
+  }
+
+  private BiPredicate<Pending, byte[]> confirmedByOthers(Pending first) {
     NamespacePath directory = first.directory().path();
     Optional<List<Observation>> others =
         context.observations().since(context.run(), directory, first.listingIndex());

@@ -33,8 +33,9 @@ import java.util.function.Consumer;
 /**
  * Journals decisions in batches, with several entries in flight. It checks each decision again
  * under the entry's lock, and writes it only if nothing newer is known about the entry. A newer
- * change is in the entry's row, and a newer response that found no difference is in {@link
- * Overlaps}. All other decisions go to the {@link SecondPass}. Used by one thread at a time.
+ * change is in the entry's row, and {@link Overlaps} knows the undone changes and the newer
+ * responses that found no difference. All other decisions go to the {@link SecondPass}. Used by one
+ * thread at a time.
  */
 public final class SyncWriter extends Decisions {
   /** Limit on the marks, and on the new directories, that may wait for the journal. */

@@ -219,6 +219,11 @@ public final class SyncRun {
     return spent;
   }
 
+  /** Whether the finished run has neither reached its limit nor missed an entry. */
+  public boolean isComplete() {
+    return !spent && context.progress().isWhole();
+  }
+
   /** Reports a failure in the progress. */
   private void run(Comparison comparison) throws InterruptedException {
     StoreUse use = context.progress().asks(target.store());

@@ -52,10 +52,14 @@ public final class ReadAhead {
   private final Cache<NamespacePath, Unknown> unknown =
       Caffeine.newBuilder().maximumSize(MAX_WALKS).executor(Runnable::run).build();
 
-  /** The due listings of unknown names in one directory, and the listing of that directory. */
+  /** The due listings of unknown names since a directory was listed, and its next listing. */
   private static final class Unknown {
     int misses;
     CompletableFuture<?> listing = CompletableFuture.completedFuture(null);
+
+    synchronized void reset() {
+      misses = 0;
+    }
   }
 
   /** What a caller has already waited for. */
@@ -179,7 +183,12 @@ public final class ReadAhead {
                 SyncDepth.CHILDREN,
                 listing.how(),
                 Demand.EVERYTHING,
-                run -> run.limitedTo(pages).run());
+                run -> {
+                  run.limitedTo(pages).run();
+                  if (run.isComplete()) {
+                    names.reset();
+                  }
+                });
         names.listing = queue.submitIfIdle(listing.leadership(), request).orElse(names.listing);
       }
       return names.listing.isDone() ? Optional.empty() : Optional.of(names.listing);

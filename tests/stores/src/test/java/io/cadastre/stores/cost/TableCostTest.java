@@ -58,6 +58,8 @@ class TableCostTest {
   private static final Duration INTERVAL = Duration.ofMinutes(1);
   private static final int POLLS_PER_INTERVAL = 20;
   private static final int WATCHED_INTERVALS = 3;
+  private static final int GROWTH = 100;
+  private static final int GROWTH_ROUNDS = 6;
 
   private static Testbed testbed;
   private static int mounts;
@@ -161,6 +163,48 @@ class TableCostTest {
     } finally {
       threads.shutdownNow();
     }
+  }
+
+  /** With 4,500 older partitions, the first listing of the table is too short. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 4_500})
+  void theNewPartitionsOfAGrowingTableKeepSharingRequests(int older) throws Exception {
+    String prefix = "growing-" + older;
+    String mount = "/" + prefix;
+    addPartitions(prefix, 0, older);
+    addPartitions(prefix, older, 1);
+    testbed.mount(mount, prefix + "/", RANGES);
+    testbed.client.setPolicy(mount, Map.of(Testbed.INTERVAL_KEY, INTERVAL.toSeconds() + "s"));
+    try {
+      for (int round = 0; round < GROWTH_ROUNDS; round++) {
+        List<String> added = addPartitions(prefix, older + 1 + round * GROWTH, GROWTH);
+        testbed.time.advance(INTERVAL.multipliedBy(2));
+        int sent =
+            testbed
+                .requestsOf(
+                    () -> {
+                      for (String partition : added) {
+                        assertThat(Read.listFiles(testbed, partition)).hasSize(1);
+                      }
+                    })
+                .size();
+        assertThat(sent).as("round %d", round).isLessThanOrEqualTo(GROWTH / 2);
+      }
+    } finally {
+      testbed.awaitIdle();
+      testbed.client.unmount(mount);
+    }
+  }
+
+  /** Returns their paths under a mount that has the name of the prefix. */
+  private static List<String> addPartitions(String prefix, int first, int count) {
+    List<String> added = new ArrayList<>();
+    for (int day = first; day < first + count; day++) {
+      String partition = String.format(Locale.ROOT, "%s/table/day=%05d", prefix, day);
+      testbed.bucket.write(partition + "/part-0", new byte[1]);
+      added.add("/" + partition);
+    }
+    return added;
   }
 
   @ParameterizedTest

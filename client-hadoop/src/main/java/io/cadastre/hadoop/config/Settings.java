@@ -205,7 +205,7 @@ public final class Settings {
 
   /** How long a request is retried before it fails. */
   public static int timeoutMillis(Configuration configuration) {
-    long millis = configuration.getTimeDuration(TIMEOUT, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+    long millis = millis(configuration, TIMEOUT, TIMEOUT_MILLIS);
     return (int) Math.max(1, Math.min(LONGEST_MILLIS, millis));
   }
 
@@ -240,9 +240,17 @@ public final class Settings {
 
   /** How long a reader waits for the commit of an object that is newer than its entry. */
   public static long commitWaitMillis(Configuration configuration) {
-    long millis =
-        configuration.getTimeDuration(COMMIT_WAIT, COMMIT_WAIT_MILLIS, TimeUnit.MILLISECONDS);
-    return Math.min(LONGEST_MILLIS, millis);
+    return Math.min(LONGEST_MILLIS, millis(configuration, COMMIT_WAIT, COMMIT_WAIT_MILLIS));
+  }
+
+  /** Hadoop's own error does not name the setting. */
+  private static long millis(Configuration configuration, String key, long otherwise) {
+    try {
+      return configuration.getTimeDuration(key, otherwise, TimeUnit.MILLISECONDS);
+    } catch (NumberFormatException e) {
+      throw new NumberFormatException(
+          key + ": expected a duration such as 30s or 2m, got '" + configuration.get(key) + "'");
+    }
   }
 
   /**

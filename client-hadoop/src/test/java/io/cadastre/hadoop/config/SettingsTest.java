@@ -1,6 +1,7 @@
 package io.cadastre.hadoop.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cadastre.hadoop.http.SocketServer;
 import java.io.ByteArrayOutputStream;
@@ -11,6 +12,8 @@ import java.util.logging.SimpleFormatter;
 import java.util.logging.StreamHandler;
 import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SettingsTest {
   @Test
@@ -23,6 +26,16 @@ class SettingsTest {
     assertThat(
             Settings.masters(SocketServer.configuration("https://proxy/staging/", "http://proxy")))
         .containsExactly("https://proxy:443/staging", "http://proxy:80");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {Settings.TIMEOUT, Settings.COMMIT_WAIT})
+  void theErrorForAnInvalidDurationNamesItsSetting(String key) {
+    Configuration configuration = SocketServer.configuration("127.0.0.1:1");
+    configuration.set(key, "soon");
+
+    assertThatThrownBy(() -> SocketServer.fileSystem(configuration).close())
+        .hasMessageContainingAll(key, "'soon'");
   }
 
   @Test

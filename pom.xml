@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.cadastre</groupId>
   <artifactId>cadastre</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0</version>
   <packaging>pom</packaging>
   <name>Cadastre</name>
   <description>A replicated, Raft-based metadata cluster over S3, HDFS and file systems</description>

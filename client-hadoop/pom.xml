@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.cadastre</groupId>
     <artifactId>cadastre</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
   </parent>
   <artifactId>cadastre-client-hadoop</artifactId>
   <description>cadastre:// for Hadoop, Spark and Hive: one jar that brings no library and needs none of ours</description>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.cadastre</groupId>
     <artifactId>cadastre</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
   </parent>
   <artifactId>cadastre-dist</artifactId>
   <packaging>pom</packaging>
@@ -57,11 +57,6 @@
                 <argument>..</argument>
                 <argument>${project.version}</argument>
                 <argument>${project.build.directory}/python</argument>
-                <!-- Earlier releases, as in installation.xml. -->
-                <argument>0.1.0</argument>
-                <argument>0.2.0</argument>
-                <argument>0.3.0</argument>
-                <argument>0.4.0</argument>
               </arguments>
             </configuration>
           </execution>

@@ -7,7 +7,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.cadastre</groupId>
   <artifactId>cadastre-bench-peers</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0</version>
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.proc>none</maven.compiler.proc>

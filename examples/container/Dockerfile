@@ -1,5 +1,5 @@
 # An image with the master and the command line. Build it in the unpacked tarball:
-#   docker build -f examples/container/Dockerfile -t cadastre:0.5.0 .
+#   docker build -f examples/container/Dockerfile -t cadastre:0.6.0 .
 # It runs under any user id, and writes only to /var/lib/cadastre, /var/log/cadastre and /tmp.
 FROM eclipse-temurin:17-jre
 

@@ -17,4 +17,4 @@ configMapGenerator:
 images:
   - name: cadastre
     newName: cadastre
-    newTag: 0.5.0
+    newTag: 0.6.0

@@ -7,7 +7,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.cadastre</groupId>
   <artifactId>trino-s3a</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0</version>
   <properties>
     <!-- The version of Trino's hadoop-apache jar. -->
     <hadoop.version>3.3.5</hadoop.version>

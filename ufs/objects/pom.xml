@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.cadastre</groupId>
     <artifactId>cadastre-ufs</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
   </parent>
   <artifactId>cadastre-ufs-objects</artifactId>
   <description>Lookups and listings of any object store. It is installed with each plug-in that uses it.</description>

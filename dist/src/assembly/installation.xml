@@ -53,6 +53,11 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
+      <source>../CHANGELOG.md</source>
+      <outputDirectory>.</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>../LICENSE</source>
       <outputDirectory>.</outputDirectory>
       <fileMode>0644</fileMode>
@@ -105,39 +110,6 @@
     <!-- Not for the program itself: what engines put on their own class path. -->
     <dependencySet>
       <outputDirectory>clients</outputDirectory>
-      <useProjectArtifact>false</useProjectArtifact>
-      <includes>
-        <include>io.cadastre:cadastre-client-hadoop</include>
-      </includes>
-    </dependencySet>
-    <!-- Jobs and scripts name the clients' files of earlier releases, so the current clients are installed under those names, too. -->
-    <dependencySet>
-      <outputDirectory>clients</outputDirectory>
-      <outputFileNameMapping>cadastre-client-hadoop-0.1.0.jar</outputFileNameMapping>
-      <useProjectArtifact>false</useProjectArtifact>
-      <includes>
-        <include>io.cadastre:cadastre-client-hadoop</include>
-      </includes>
-    </dependencySet>
-    <dependencySet>
-      <outputDirectory>clients</outputDirectory>
-      <outputFileNameMapping>cadastre-client-hadoop-0.2.0.jar</outputFileNameMapping>
-      <useProjectArtifact>false</useProjectArtifact>
-      <includes>
-        <include>io.cadastre:cadastre-client-hadoop</include>
-      </includes>
-    </dependencySet>
-    <dependencySet>
-      <outputDirectory>clients</outputDirectory>
-      <outputFileNameMapping>cadastre-client-hadoop-0.3.0.jar</outputFileNameMapping>
-      <useProjectArtifact>false</useProjectArtifact>
-      <includes>
-        <include>io.cadastre:cadastre-client-hadoop</include>
-      </includes>
-    </dependencySet>
-    <dependencySet>
-      <outputDirectory>clients</outputDirectory>
-      <outputFileNameMapping>cadastre-client-hadoop-0.4.0.jar</outputFileNameMapping>
       <useProjectArtifact>false</useProjectArtifact>
       <includes>
         <include>io.cadastre:cadastre-client-hadoop</include>

@@ -21,10 +21,7 @@ import java.util.zip.ZipOutputStream;
  * (PEP 427) and the same modules as one file. python/tests/test_distribution.py compares the wheel
  * with the one that setuptools builds.
  *
- * <p>Usage: java PythonPackage.java CHECKOUT VERSION OUTPUT_DIRECTORY [FORMER_VERSION...]
- *
- * <p>Each former version gets a wheel of the current code. A link would not work, because pip
- * refuses a wheel whose name and metadata have different versions.
+ * <p>Usage: java PythonPackage.java CHECKOUT VERSION OUTPUT_DIRECTORY
  */
 public final class PythonPackage {
   private static final String PACKAGE = "cadastre_fsspec";
@@ -80,9 +77,6 @@ public final class PythonPackage {
     }
     Path output = Files.createDirectories(Path.of(arguments[2]));
     built.writeWheel(output, version);
-    for (int i = 3; i < arguments.length; i++) {
-      built.writeWheel(output, arguments[i]);
-    }
     String template = Files.readString(checkout.resolve("dist/src/build/single_file.py"));
     Files.writeString(output.resolve(PACKAGE + ".py"), built.singleFile(template));
   }

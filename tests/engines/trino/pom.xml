@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.cadastre</groupId>
   <artifactId>cadastre-tests-trino</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0</version>
   <packaging>pom</packaging>
   <properties>
     <trino.version>483</trino.version>

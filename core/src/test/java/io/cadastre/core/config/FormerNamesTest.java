@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Configuration files of earlier releases still work. */
 class FormerNamesTest {
-  private static final Path FIRST_RELEASE = Path.of("src/test/resources/keys-0.1.0.txt");
+  private static final Path RESOURCES = Path.of("src/test/resources");
   private static final String FORMER = "cadastre.master.store.threads";
   private static final String NAME = "cadastre.master.ufs.threads";
 
@@ -40,12 +40,6 @@ class FormerNamesTest {
     return settings;
   }
 
-  @Test
-  void everyKeyOfTheFirstReleaseIsRead() throws IOException {
-    List<String> keys = Files.readAllLines(FIRST_RELEASE);
-    assertThat(keys).hasSize(73).allMatch(key -> ConfigKeys.byName(key).isPresent());
-  }
-
   @BeforeAll
   static void storeNewRelease() throws Exception {
     String release = System.getProperty("cadastre.api.release");
@@ -59,23 +53,22 @@ class FormerNamesTest {
       }
     }
     Files.write(
-        FIRST_RELEASE.resolveSibling("keys-" + release + ".txt"),
+        RESOURCES.resolve("keys-" + release + ".txt"),
         lines,
         StandardOpenOption.CREATE_NEW);
   }
 
-  static List<Path> laterReleases() throws IOException {
-    try (Stream<Path> files = Files.list(FIRST_RELEASE.getParent())) {
+  static List<Path> releases() throws IOException {
+    try (Stream<Path> files = Files.list(RESOURCES)) {
       return files
           .filter(file -> file.getFileName().toString().startsWith("keys-"))
-          .filter(file -> !file.equals(FIRST_RELEASE))
           .toList();
     }
   }
 
   /** The JVM resolves a field of a compiled program as {@link Class#getField} does. */
   @ParameterizedTest
-  @MethodSource("laterReleases")
+  @MethodSource("releases")
   void everyReleasedConstantIsTheKeyOfItsReleasedName(Path release) throws Exception {
     List<String> lines = Files.readAllLines(release);
     assertThat(lines).hasSizeGreaterThan(100);

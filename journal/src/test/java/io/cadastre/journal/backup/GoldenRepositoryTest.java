@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  *
  * <p>Never regenerate one to make a test pass: users have such backups. A new layout gets a folder
  * of its own; running this class once with {@code -Dcadastre.golden.regenerate=<folder>} writes it.
+ * Each release adds the repository that its {@code journal backup} writes for the newest storage.
  */
 class GoldenRepositoryTest {
   private static final Path RESOURCES = Path.of("src/test/resources");
@@ -45,13 +46,12 @@ class GoldenRepositoryTest {
   @TempDir Path directory;
 
   /**
-   * Each layout, and the backups that 0.2.0 and 0.3.0 made of {@code format-10} and {@code
-   * format-12-kept}.
+   * Each layout, and the backups that releases made of the recorded storage of their level.
    */
   static Stream<String> layouts() {
     return Stream.concat(
         IntStream.rangeClosed(1, Manifest.FORMAT).mapToObj(Integer::toString),
-        Stream.of("2-level-10", "2-level-12"));
+        Stream.of("2-level-10", "2-level-12", "2-level-13", "2-level-14"));
   }
 
   private static StateHash recorded(String layout) throws Exception {

@@ -44,7 +44,7 @@ final class Releases {
       List<String> breaks = current.breaksOf(release.getValue());
       assertThat(breaks)
           .withFailMessage(
-              "This breaks the %s API of release %s. Keep the old form beside the new one; see"
+              "This breaks the %s API of release %s. See"
                   + " docs/reference/compatibility.md.%n  %s",
               api, release.getKey(), String.join("\n  ", breaks))
           .isEmpty();

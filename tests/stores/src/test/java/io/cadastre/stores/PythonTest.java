@@ -143,7 +143,7 @@ class PythonTest {
   @EnabledIfSystemProperty(
       named = "cadastre.python.suites",
       matches = ".+",
-      disabledReason = "scripts/check python-libraries and released-python-tests run it")
+      disabledReason = "scripts/check python-libraries runs it")
   void theSuitesOfACheckPass() throws Exception {
     String python = System.getProperty("cadastre.python");
     for (String suite : System.getProperty("cadastre.python.suites").split(",", -1)) {

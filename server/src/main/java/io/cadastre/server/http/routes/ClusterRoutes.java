@@ -24,7 +24,7 @@ final class ClusterRoutes {
             .example(
                 "",
                 """
-                {"node":"m1","clusterId":"6f1c2a9e-4b7d-4e0a-9c35-8d2f0b7a1e44","version":"0.5.0",
+                {"node":"m1","clusterId":"6f1c2a9e-4b7d-4e0a-9c35-8d2f0b7a1e44","version":"0.6.0",
                  "commit":"0123abcd","live":true,"ready":true,"leader":true,"role":"LEADER",
                  "state":"serving","epoch":1,"term":3,"appliedIndex":1042,
                  "leaderAddress":"127.0.0.1:19871","backupAgeSeconds":-1,"warnings":[],
@@ -62,7 +62,7 @@ final class ClusterRoutes {
                  "term":3,"leader":"m1","members":[{"name":"m1","role":"LEADER","voter":true,
                  "raftAddress":"127.0.0.1:19870","clientAddress":"127.0.0.1:19871",
                  "matchIndex":1042,"commitIndex":1042,"lastContactMillis":0,"state":"serving",
-                 "version":"0.5.0","commit":"0123abcd"}],"answeredBy":"m1",
+                 "version":"0.6.0","commit":"0123abcd"}],"answeredBy":"m1",
                  "pages":{"m1":"127.0.0.1:19872"}}
                 """);
   }

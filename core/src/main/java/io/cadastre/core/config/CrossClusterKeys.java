@@ -27,18 +27,8 @@ public interface CrossClusterKeys {
           .defaultValue("10s")
           .doc(
               "A peer cluster is considered out of contact if this cluster has not caught up"
-                  + " with its changes for this long. Responses for shared paths then report that.");
-
-  ConfigKey<Duration> CLUSTERS_SILENT_SYNC_INTERVAL =
-      key(
-              "cadastre.master.cross.cluster.silent.sync.interval",
-              DurationType.betweenOrNever("0", "3650d"))
-          .formerly("cadastre.master.clusters.silent.sync.interval")
-          .defaultValue("-1")
-          .doc(
-              "The sync interval of shared paths that have none (-1), while a peer cluster is"
-                  + " out of contact. With -1, such paths are served unchanged until contact is"
-                  + " restored.");
+                  + " with its changes for this long. Shared paths that never expire are then exact,"
+                  + " and responses for the others report it.");
 
   ConfigKey<Integer> CLUSTERS_FOLLOWERS_MAX =
       key(

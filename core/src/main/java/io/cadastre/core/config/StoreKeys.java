@@ -103,13 +103,6 @@ public interface StoreKeys {
               "The requests that one sample may spend on directories that are being read. A mount that"
                   + " nobody reads gets one.");
 
-  ConfigKey<Duration> EVENTS_FALLBACK_INTERVAL =
-      key("cadastre.master.ufs.events.fallback.interval", DurationType.betweenOrNever("0", "3650d"))
-          .defaultValue("1m")
-          .doc(
-              "The longest sync interval of a mount while its event source is failing. -1 disables this"
-                  + " fallback. Use the same value on every master.");
-
   ConfigKey<Integer> EVENTS_SOURCES_MAX =
       key("cadastre.master.ufs.events.sources.max", ValueTypes.integer(1, 1_000, "sources"))
           .defaultValue("100")

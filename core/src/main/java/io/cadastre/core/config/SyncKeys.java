@@ -13,11 +13,12 @@ public interface SyncKeys {
   ConfigKey<Duration> USER_FILE_METADATA_SYNC_INTERVAL =
       key("cadastre.user.file.metadata.sync.interval", DurationType.betweenOrNever("0", "3650d"))
           .scopes(MASTER, CLIENT, POLICY)
-          .defaultValue("-1")
+          .defaultValue("0")
           .doc(
               "The maximum age of a mounted path's metadata. An access to an older path first"
-                  + " compares it with the store. 0 compares on every access. With -1, a loaded path"
-                  + " never expires.");
+                  + " compares it with the store. 0 is exact: it compares on every access. With -1, a"
+                  + " loaded path never expires. If the key is not set, the load type NEVER and working"
+                  + " store events imply -1, and a schedule implies twice its period.");
 
   ConfigKey<MetadataLoadType> USER_FILE_METADATA_LOAD_TYPE =
       key("cadastre.user.file.metadata.load.type", ValueTypes.oneOf(MetadataLoadType.class))
@@ -35,7 +36,7 @@ public interface SyncKeys {
           .doc(
               "The leader compares mounted paths with the store in the background, whether or"
                   + " not they are read, so that none is older than this. -1 disables scheduled syncs."
-                  + " As a path policy, it applies to the path and to each mount below it.");
+                  + " Without a sync interval, a read waits for the store only after twice this period.");
 
   ConfigKey<Integer> SYNC_INVALIDATED_RATE =
       key(

@@ -48,7 +48,7 @@ class ConfigKeysTest {
       cadastre.user.retry.pause.max = 1s
       cadastre.user.read.level = linearizable
       cadastre.user.read.from = auto
-      cadastre.user.file.metadata.sync.interval = -1
+      cadastre.user.file.metadata.sync.interval = 0
       cadastre.user.file.metadata.load.type = ONCE
       cadastre.user.file.metadata.sync.schedule = -1
       cadastre.master.metadata.sync.invalidated.rate = 50
@@ -84,13 +84,11 @@ class ConfigKeysTest {
       cadastre.master.ufs.events.max.delay = 2m
       cadastre.master.ufs.events.sample.interval = 1m
       cadastre.master.ufs.events.sample.requests = 10
-      cadastre.master.ufs.events.fallback.interval = 1m
       cadastre.master.ufs.events.sources.max = 100
       cadastre.master.balance.window = 1h
       cadastre.master.ufs.changes.max = 50000 per GB of disk, from 1 million to 100 million
       cadastre.master.ufs.changes.ttl = 7d
       cadastre.master.cross.cluster.silence = 10s
-      cadastre.master.cross.cluster.silent.sync.interval = -1
       cadastre.master.cross.cluster.subscribers.max = 512
       cadastre.master.file.incomplete.ttl = 24h
       cadastre.master.file.incomplete.scan.interval = 10m
@@ -221,7 +219,7 @@ class ConfigKeysTest {
     assertThat(defaults.get(ConfigKeys.RAFT_ELECTION_TIMEOUT_MIN))
         .isEqualTo(Duration.ofMillis(500));
     assertThat(defaults.get(ConfigKeys.JOURNAL_BATCH_BYTES)).isEqualTo(256L * 1024);
-    assertThat(defaults.get(ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL)).isNegative();
+    assertThat(defaults.get(ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL)).isZero();
     assertThat(defaults.get(ConfigKeys.USER_FILE_METADATA_LOAD_TYPE))
         .isEqualTo(MetadataLoadType.ONCE);
     assertThat(defaults.get(ConfigKeys.SECURITY_SUPERUSER))

@@ -53,16 +53,12 @@ class FormerNamesTest {
       }
     }
     Files.write(
-        RESOURCES.resolve("keys-" + release + ".txt"),
-        lines,
-        StandardOpenOption.CREATE_NEW);
+        RESOURCES.resolve("keys-" + release + ".txt"), lines, StandardOpenOption.CREATE_NEW);
   }
 
   static List<Path> releases() throws IOException {
     try (Stream<Path> files = Files.list(RESOURCES)) {
-      return files
-          .filter(file -> file.getFileName().toString().startsWith("keys-"))
-          .toList();
+      return files.filter(file -> file.getFileName().toString().startsWith("keys-")).toList();
     }
   }
 
@@ -87,7 +83,6 @@ class FormerNamesTest {
     "store.events.gap.pause, ufs.events.gap.pause, 3s",
     "store.events.compare.interval, ufs.events.compare.interval, 3h",
     "clusters.silence, cross.cluster.silence, 3s",
-    "clusters.silent.sync.interval, cross.cluster.silent.sync.interval, 3s",
     "clusters.followers.max, cross.cluster.subscribers.max, 3",
     "operations.life, operations.ttl, 3h",
     "list.view.life, list.view.ttl, 3h",

@@ -65,7 +65,8 @@ class DocLinksTest {
   void theManualLinksOnlyToFilesThatAreInTheTarball(@TempDir Path installation) throws IOException {
     List<Path> shipped = new ArrayList<>();
     for (Path file : files) {
-      if (name(file).startsWith("docs/") || name(file).equals("ARCHITECTURE.md")) {
+      if (name(file).startsWith("docs/")
+          || List.of("ARCHITECTURE.md", "CHANGELOG.md").contains(name(file))) {
         Path copy = installation.resolve(name(file));
         Files.createDirectories(copy.getParent());
         shipped.add(Files.copy(file, copy));

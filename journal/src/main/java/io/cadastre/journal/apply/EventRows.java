@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 public final class EventRows extends ReplicatedTable<EventRows.Mounts> {
   public static final EventRows TABLE = new EventRows();
 
-  /** The ids of the mounts that have an event source, and of those whose source is failing. */
-  public record Mounts(Set<Long> all, Set<Long> failing) {}
+  /** The ids of the mounts that have an event source, a proven one, and a failing one. */
+  public record Mounts(Set<Long> all, Set<Long> proven, Set<Long> failing) {}
 
   private EventRows() {
     super(
@@ -57,6 +57,11 @@ public final class EventRows extends ReplicatedTable<EventRows.Mounts> {
         .toList();
   }
 
+  /** Whether a source has ever reported a change on a mount. */
+  public static boolean isProven(PutEventSource source) {
+    return source.getMountedChanges() > 0;
+  }
+
   /** Whether the mounts of a source must not rely on its events. */
   public static boolean isFailing(PutEventSource source) {
     return !source.getFailure().isEmpty() || source.getInterrupted();
@@ -82,7 +87,9 @@ public final class EventRows extends ReplicatedTable<EventRows.Mounts> {
       return true;
     }
     PutEventSource known = parse(row);
-    return isFailing(known) != isFailing(next) || !mountIds(known).equals(mountIds(next));
+    return isFailing(known) != isFailing(next)
+        || isProven(known) != isProven(next)
+        || !mountIds(known).equals(mountIds(next));
   }
 
   @Override
@@ -105,7 +112,9 @@ public final class EventRows extends ReplicatedTable<EventRows.Mounts> {
   Mounts load(RowReader store) {
     List<PutEventSource> sources = all(store);
     return new Mounts(
-        allMountIds(sources.stream()), allMountIds(sources.stream().filter(EventRows::isFailing)));
+        allMountIds(sources.stream()),
+        allMountIds(sources.stream().filter(EventRows::isProven)),
+        allMountIds(sources.stream().filter(EventRows::isFailing)));
   }
 
   private static Set<Long> allMountIds(Stream<PutEventSource> sources) {

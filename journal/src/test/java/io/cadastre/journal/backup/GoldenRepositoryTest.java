@@ -45,9 +45,7 @@ class GoldenRepositoryTest {
 
   @TempDir Path directory;
 
-  /**
-   * Each layout, and the backups that releases made of the recorded storage of their level.
-   */
+  /** Each layout, and the backups that releases made of the recorded storage of their level. */
   static Stream<String> layouts() {
     return Stream.concat(
         IntStream.rangeClosed(1, Manifest.FORMAT).mapToObj(Integer::toString),

@@ -75,6 +75,19 @@ public final class ServedReads {
   }
 
   private void subtree(AppliedView view, NamespacePath top, Size all) {
+    sizes(view, top, all).forEach((mount, size) -> counts.of(mount).listing(requests(mount, size)));
+  }
+
+  /** The requests to buckets that a listing of everything below a directory takes. */
+  public long bucketRequests(AppliedView view, NamespacePath top) {
+    return sizes(view, top, size(view, top)).entrySet().stream()
+        .filter(part -> part.getKey().isBucket())
+        .mapToLong(part -> requests(part.getKey(), part.getValue()))
+        .sum();
+  }
+
+  /** Divides the size of a subtree among its mounts. */
+  private Map<MountPoint, Size> sizes(AppliedView view, NamespacePath top, Size all) {
     Map<MountPoint, Size> sizes = new HashMap<>();
     view.mounts().resolve(top).ifPresent(found -> sizes.put(found.mount(), all));
     for (MountPoint inner : view.mounts().mountsBelow(top)) {
@@ -85,15 +98,13 @@ public final class ServedReads {
         sizes.merge(outer, new Size(-size.directories(), -size.files()), Size::plus);
       }
     }
-    sizes.forEach(
-        (mount, size) ->
-            counts
-                .of(mount)
-                .listing(
-                    mount.isBucket()
-                        ? pages(mount, size.files())
-                        : Math.max(
-                            1, size.directories() + size.files() / pageEntries.applyAsInt(mount))));
+    return sizes;
+  }
+
+  private long requests(MountPoint mount, Size size) {
+    return mount.isBucket()
+        ? pages(mount, size.files())
+        : Math.max(1, size.directories() + size.files() / pageEntries.applyAsInt(mount));
   }
 
   /** Includes the mounts below; zero while the cluster has no totals. */

@@ -69,11 +69,12 @@ record NamespaceParts(
             counted,
             configuration,
             executors.scans);
-    SyncSources syncSources = new SyncSources(configuration, ufs.mounted());
+    SyncSources syncSources = new SyncSources(syncs.sync().choices(), ufs.mounted());
     FeedReads feeds =
         new FeedReads(
             reads,
             syncSources,
+            syncs.sync().choices(),
             new ContentVersions(ufs.mounted()),
             new FeedWaiters(following.journal().engine(), replica, executors.timer),
             executors.planner,

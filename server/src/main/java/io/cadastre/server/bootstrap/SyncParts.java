@@ -71,7 +71,7 @@ record SyncParts(
         new TreeChanger(
             new TreeChanger.Parts(changes.transactions(), changes.resolver(), ufs.access(), sync),
             pools.pace()::givesWay),
-        new SyncSchedules(sync, configuration, running, metrics),
+        new SyncSchedules(sync, running, metrics),
         new Webhooks(MemoryGauges.pool(configuration, MemoryBound.WEBHOOK_CHANGES, metrics)));
   }
 

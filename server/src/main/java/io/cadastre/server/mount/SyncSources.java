@@ -1,35 +1,31 @@
 package io.cadastre.server.mount;
 
 import io.cadastre.core.api.proto.FeedInfo;
-import io.cadastre.core.config.ConfigKey;
+import io.cadastre.core.api.proto.LoadType;
+import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.config.ConfigKeys;
-import io.cadastre.core.config.Configuration;
 import io.cadastre.core.config.DurationType;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.core.shell.ShellWords;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.EventRows;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * Reports how mounts learn of the changes that other programs make. Sends no request to a store.
- * Thread-safe.
+ * Describes how mounts learn of the changes that other programs make, as {@link MountFreshness} has
+ * decided. Sends no request to a store. Thread-safe.
  */
 public final class SyncSources {
   private static final int MAX_NAMED_MOUNTS = 10;
 
-  private final Configuration configuration;
+  private final MountFreshness choices;
   private final MountedFileSystems stores;
 
-  public SyncSources(Configuration configuration, MountedFileSystems stores) {
-    this.configuration = configuration;
+  public SyncSources(MountFreshness choices, MountedFileSystems stores) {
+    this.choices = choices;
     this.stores = stores;
   }
 
@@ -46,21 +42,18 @@ public final class SyncSources {
   /** All sources of a mount, including those that cover only new files or only some subtrees. */
   public List<String> of(AppliedView view, MountPoint mount) {
     List<String> sources = new ArrayList<>(describe(view, mount, mount.path()).getSourcesList());
-    if (mount.inactive()) {
+    if (mount.inactive() || choices.choice(view, mount.path()).isExact()) {
       return sources;
     }
-    if (effective(view, mount.path(), ConfigKeys.USER_FILE_METADATA_LOAD_TYPE)
-        .name()
-        .equals("ALWAYS")) {
+    if (choices.loadType(view, mount.path(), SyncOptions.getDefaultInstance()) == LoadType.ALWAYS) {
       sources.add("the load type ALWAYS (new files only)");
     }
     long subtrees =
-        view.policies().under(mount.path()).entrySet().stream()
-            .filter(policy -> !policy.getKey().equals(mount.path()) && syncs(policy.getValue()))
+        view.policies().under(mount.path()).keySet().stream()
+            .filter(path -> !path.equals(mount.path()) && syncsItself(view, path))
             .filter(
-                policy ->
-                    view.mounts().resolve(policy.getKey()).orElseThrow().mount().mountId()
-                        == mount.mountId())
+                path ->
+                    view.mounts().resolve(path).orElseThrow().mount().mountId() == mount.mountId())
             .count();
     if (subtrees > 0) {
       sources.add(
@@ -69,19 +62,14 @@ public final class SyncSources {
     return sources;
   }
 
-  private static boolean syncs(Map<String, String> policy) {
-    return Stream.of(
-            ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL,
-            ConfigKeys.USER_FILE_METADATA_SYNC_SCHEDULE)
-        .anyMatch(
-            key ->
-                policy.containsKey(key.name())
-                    && !key.parse(policy.get(key.name()), "policy").isNegative());
-  }
-
-  /** The sync interval of a path's policy or of the master; negative for none. */
-  public Duration interval(AppliedView view, NamespacePath path) {
-    return effective(view, path, ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL);
+  /** Whether a policy syncs its path more often than the parent. */
+  private boolean syncsItself(AppliedView view, NamespacePath path) {
+    NamespacePath parent = path.parent();
+    return MountFreshness.isShorter(
+            choices.choice(view, path).intervalMillis(),
+            choices.choice(view, parent).intervalMillis())
+        || MountFreshness.isShorter(
+            choices.scheduleMillis(view, path), choices.scheduleMillis(view, parent));
   }
 
   /** Empty if every mount has a source. */
@@ -107,34 +95,22 @@ public final class SyncSources {
   private FeedInfo.Mount describe(AppliedView view, MountPoint mount, NamespacePath path) {
     FeedInfo.Mount.Builder described = FeedInfo.Mount.newBuilder().setPath(mount.path().toString());
     if (!mount.inactive()) {
-      EventRows.Mounts events = view.image(EventRows.TABLE);
-      if (events.all().contains(mount.mountId())
+      if (view.image(EventRows.TABLE).all().contains(mount.mountId())
           || EventSourceLimit.sourceOf(stores, mount).isPresent()) {
         described.addSources("store events");
       }
-      Duration fallback = configuration.get(ConfigKeys.EVENTS_FALLBACK_INTERVAL);
-      if (events.failing().contains(mount.mountId()) && !fallback.isNegative()) {
-        described.addSources("a fallback interval of " + DurationType.text(fallback.toMillis()));
+      long period = choices.scheduleMillis(view, path);
+      if (period > 0) {
+        described.addSources("a sync every " + DurationType.text(period));
       }
-      period(view, path, ConfigKeys.USER_FILE_METADATA_SYNC_SCHEDULE)
-          .ifPresent(text -> described.addSources("a sync every " + text));
-      period(view, path, ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL)
-          .ifPresent(text -> described.addSources("a sync interval of " + text));
+      MountFreshness.Choice choice = choices.choice(view, path);
+      if (choice.isExact()) {
+        String reason = choice.basis().isImplied() ? " (" + choice.basis().text() + ")" : "";
+        described.addSources("a sync on every access" + reason);
+      } else if (choice.intervalMillis() > 0) {
+        described.addSources("a sync interval of " + choice.intervalText());
+      }
     }
     return described.build();
-  }
-
-  private Optional<String> period(AppliedView view, NamespacePath path, ConfigKey<Duration> key) {
-    Duration period = effective(view, path, key);
-    return period.isNegative()
-        ? Optional.empty()
-        : Optional.of(DurationType.text(period.toMillis()));
-  }
-
-  private <T> T effective(AppliedView view, NamespacePath path, ConfigKey<T> key) {
-    return view.policies()
-        .effective(path, key.name())
-        .map(policy -> key.parse(policy.value(), "policy " + policy.origin()))
-        .orElseGet(() -> configuration.get(key));
   }
 }

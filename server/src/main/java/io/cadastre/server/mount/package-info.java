@@ -3,7 +3,7 @@
  * maps each mount to its decorated store, and {@link io.cadastre.server.mount.RekeyedStore} reloads
  * secrets when their files change. {@link io.cadastre.server.mount.NameStates} gives each name of a
  * mount its state, and {@link io.cadastre.server.mount.StoreRows} turns a store's status into a
- * row.
+ * row. {@link io.cadastre.server.mount.MountFreshness} decides how fresh a read must be.
  *
  * <p>Imports {@code core.mount}, {@code core.time}, {@code journal}, {@code ufs.spi} and {@code
  * ufs.decorate}; used by {@code server.sync}, {@code server.namespace} and {@code

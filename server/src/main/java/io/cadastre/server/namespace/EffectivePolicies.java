@@ -11,15 +11,18 @@ import io.cadastre.core.config.ConfigScope;
 import io.cadastre.core.config.Configuration;
 import io.cadastre.core.mount.PolicyTable;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.server.mount.MountFreshness;
 import java.util.Map;
-import java.util.Optional;
 
 /** What is set on paths, and what is in force there and why. */
 final class EffectivePolicies {
   private final Configuration configuration;
+  private final MountFreshness choices;
 
-  EffectivePolicies(Configuration configuration) {
+  EffectivePolicies(Configuration configuration, MountFreshness choices) {
     this.configuration = configuration;
+    this.choices = choices;
   }
 
   Policies list(PolicyTable table, NamespacePath under) {
@@ -36,22 +39,30 @@ final class EffectivePolicies {
     return policies.build();
   }
 
-  /** Every key that a policy can set: the nearest policy's value, else the master's. */
-  EffectiveProperties effective(PolicyTable table, NamespacePath path) {
+  /** Every key that a policy can set, with the value that applies to a caller without options. */
+  EffectiveProperties effective(AppliedView view, NamespacePath path) {
     EffectiveProperties.Builder properties = EffectiveProperties.newBuilder();
     for (ConfigKey<?> key : ConfigKeys.all()) {
       if (key.scopes().contains(ConfigScope.POLICY)) {
-        Optional<PolicyTable.Effective> policy = table.effective(path, key.name());
-        properties.addProperties(
-            EffectiveProperty.newBuilder()
-                .setKey(key.name())
-                .setValue(policy.map(PolicyTable.Effective::value).orElse(configuration.shown(key)))
-                .setOrigin(
-                    policy
-                        .map(effective -> "policy " + effective.origin())
-                        .orElse("master: " + configuration.origin(key))));
+        properties.addProperties(property(view, path, key).setKey(key.name()));
       }
     }
     return properties.build();
+  }
+
+  private EffectiveProperty.Builder property(
+      AppliedView view, NamespacePath path, ConfigKey<?> key) {
+    EffectiveProperty.Builder property = EffectiveProperty.newBuilder();
+    MountFreshness.Choice choice = choices.choice(view, path);
+    if (key.equals(ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL) && choice.basis().isImplied()) {
+      return property.setValue(choice.intervalText()).setOrigin(choice.basis().text());
+    }
+    return MountFreshness.policy(view, path, key)
+        .map(policy -> property.setValue(policy.value()).setOrigin("policy " + policy.origin()))
+        .orElseGet(
+            () ->
+                property
+                    .setValue(configuration.shown(key))
+                    .setOrigin("master: " + configuration.origin(key)));
   }
 }

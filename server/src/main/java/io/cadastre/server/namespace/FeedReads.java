@@ -15,6 +15,7 @@ import io.cadastre.journal.apply.FeedRows;
 import io.cadastre.journal.record.proto.FeedOffset;
 import io.cadastre.journal.record.proto.FeedRow;
 import io.cadastre.server.mount.ContentVersions;
+import io.cadastre.server.mount.MountFreshness;
 import io.cadastre.server.mount.SyncSources;
 import io.cadastre.server.namespace.NamespaceReads.Call;
 import io.cadastre.server.namespace.feed.FeedCursor;
@@ -43,11 +44,15 @@ public final class FeedReads {
    */
   private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** A subtree that could not be synced stays due, so each read walks it again. */
-  private static final int STALE_PAUSE_FACTOR = 10;
+  /** A waiting call pauses this many times as long as its last read took, if that is longer. */
+  private static final int PAUSE_FACTOR = 10;
+
+  /** A bucket charges for each request, however fast it responds. */
+  private static final long PAUSE_NANOS_PER_REQUEST = TimeUnit.SECONDS.toNanos(1);
 
   private final NamespaceReads reads;
   private final SyncSources sources;
+  private final MountFreshness choices;
   private final ContentVersions versions;
   private final FeedWaiters waiters;
   private final Executor planner;
@@ -56,12 +61,14 @@ public final class FeedReads {
   public FeedReads(
       NamespaceReads reads,
       SyncSources sources,
+      MountFreshness choices,
       ContentVersions versions,
       FeedWaiters waiters,
       Executor planner,
       Failpoints failpoints) {
     this.reads = reads;
     this.sources = sources;
+    this.choices = choices;
     this.versions = versions;
     this.waiters = waiters;
     this.planner = planner;
@@ -117,6 +124,9 @@ public final class FeedReads {
     /** Uploads are looked up once for each call. A commit is a change, and ends the wait. */
     private boolean waited;
 
+    /** The requests that the last comparison has sent to buckets, if the path is exact. */
+    private long listRequests;
+
     private long invalidation;
     private FeedCursor end;
 
@@ -169,15 +179,9 @@ public final class FeedReads {
       FeedPager pager = new FeedPager(view, request, call.caller(), versions);
       FeedPage.Builder page = pager.read(failpoints);
       end = pager.cursor();
-      SyncOptions sync = request.getSync();
-      reads
-          .counted()
-          .watch(
-              view,
-              path,
-              sync.hasIntervalMillis()
-                  ? sync.getIntervalMillis()
-                  : sources.interval(view, path).toMillis());
+      MountFreshness.Choice choice = choices.choice(view, path, request.getSync());
+      reads.counted().watch(view, path, choice.intervalMillis());
+      listRequests = choice.isExact() ? reads.counted().bucketRequests(view, path) : 0;
       // Only a page that follows a sync of the subtree can be the last one.
       return CallResponse.newBuilder().setFeedPage(page.setMore(page.getMore() || catchingUp));
     }
@@ -192,12 +196,18 @@ public final class FeedReads {
       request = request.toBuilder().setFrom(page.getPosition()).build();
       waited = true;
       long pause =
-          response.getServed().getStaleReason().isEmpty()
-              ? RECHECK_NANOS
-              : Math.max(RECHECK_NANOS, STALE_PAUSE_FACTOR * readNanos);
+          Math.max(
+              RECHECK_NANOS,
+              Math.max(PAUSE_FACTOR * readNanos, PAUSE_NANOS_PER_REQUEST * listRequests));
       return waiters
           .await(end, invalidation, Math.min(left, pause))
-          .thenComposeAsync(unused -> attempt(System.nanoTime()), call.caller().share().on(planner))
+          .thenComposeAsync(
+              // The next call begins with a comparison, so this one need not end with another.
+              unused ->
+                  pause > RECHECK_NANOS && System.nanoTime() - waitEndNanos >= 0
+                      ? CompletableFuture.completedFuture(response)
+                      : attempt(System.nanoTime()),
+              call.caller().share().on(planner))
           .exceptionallyCompose(
               failure ->
                   // The next call could not resume this sync, so it starts from the last page.

@@ -74,7 +74,7 @@ public final class NamespaceReads {
     this.sync = sync;
     this.lists = lists;
     this.counted = counted;
-    this.policies = new EffectivePolicies(configuration);
+    this.policies = new EffectivePolicies(configuration, sync.choices());
     this.scans = scans;
     this.filter = new ResponseFilter(() -> replica.newestView(), resolver);
     this.keys = new KeyReads(leaderships, this, resolver, sync.keys(), scans);
@@ -215,8 +215,7 @@ public final class NamespaceReads {
     NamespacePath path = NamespacePath.of(call.request().getEffectivePolicy().getPath());
     return read(
         ofState(call),
-        (view, pass) ->
-            CallResponse.newBuilder().setEffective(policies.effective(view.policies(), path)));
+        (view, pass) -> CallResponse.newBuilder().setEffective(policies.effective(view, path)));
   }
 
   /** Opens a listing, which the caller must close. Called on a thread of the scan pool. */

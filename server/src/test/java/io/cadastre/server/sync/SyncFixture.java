@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/** A master with a store in memory mounted at `/m`. Used by one thread. */
+/** A master that caches, with a store in memory mounted at `/m`. Used by one thread. */
 public final class SyncFixture implements AutoCloseable {
   public static final LoadOptions ALL = LoadOptions.DEFAULT.withRecursive(true);
   public static final LoadOptions ALL_AGAIN = ALL.withForce(true);
@@ -31,7 +31,7 @@ public final class SyncFixture implements AutoCloseable {
   public MetadataClient client;
 
   public SyncFixture(Path directory) {
-    master = TestMaster.in(directory).withInMemoryJournal();
+    master = TestMaster.in(directory).withInMemoryJournal().caching();
   }
 
   public SyncFixture with(String key, String value) {

@@ -99,6 +99,16 @@ public final class TestMaster implements AutoCloseable {
     return this;
   }
 
+  /** Loaded paths never expire, from the next start on. For tests of mounts that cache. */
+  public TestMaster caching() {
+    return with(ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL.name(), "-1");
+  }
+
+  /** Mounts are exact, which is the default, from the next start on. */
+  public TestMaster exact() {
+    return without(ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL.name());
+  }
+
   /** Leaves a key at its default, from the next start on. */
   public TestMaster without(String key) {
     settings.remove(key);

@@ -18,13 +18,13 @@ import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.Plan;
 import io.cadastre.server.transaction.PlanContext;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
  * Takes a store out of the namespace, with everything that is known of it; the mount point goes
  * too. The directory that was there before the mount is there again, as it was, but for its inode
- * id. The store is not touched, and policies stay, so that mounting again finds them.
+ * id. The store is not touched. The mount's policies go too, because they were chosen for its
+ * store.
  */
 public final class UnmountOperation implements Operation {
   private final NamespacePath path;
@@ -53,7 +53,7 @@ public final class UnmountOperation implements Operation {
           "Other stores are mounted below the path; unmount them first: " + path);
     }
     Resolution target = context.resolve(path);
-    List<JournalRecord> records = new ArrayList<>();
+    List<JournalRecord> records = DeleteOperation.removePolicies(context.view(), path);
     records.add(Records.removeMount(mount.mountId()));
     records.add(Records.detach(target.parentId(), path.name(), target.id(), context.nowMillis()));
     byte[] covered = context.view().storedMount(mount.mountId()).getCoveredRow().toByteArray();

@@ -35,7 +35,7 @@ public record EventStanding(PutEventSource row) {
     if (EventRows.isFailing(row)) {
       return State.FAILING;
     }
-    return row.getMountedChanges() == 0 ? State.UNPROVEN : State.WORKING;
+    return EventRows.isProven(row) ? State.WORKING : State.UNPROVEN;
   }
 
   /** The most serious problem, with its remedy; empty if there is none. */
@@ -58,7 +58,7 @@ public record EventStanding(PutEventSource row) {
   /** The {@link #problem} of a failing source, with its mounts. */
   public String failure(AppliedView view) {
     return problem()
-        + ". Unless the fallback is turned off, these mounts sync at an interval meanwhile: "
+        + ". Meanwhile, these mounts are exact unless they have a positive sync interval: "
         + view.mounts().all().stream()
             .filter(mount -> serves(mount.mountId()))
             .map(mount -> mount.path().toString())

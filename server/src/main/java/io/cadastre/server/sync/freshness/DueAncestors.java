@@ -28,11 +28,7 @@ public final class DueAncestors {
    * @param interval the maximum age of their permissions
    */
   public record Way(
-      MountPoint mount,
-      NamespacePath path,
-      List<DirectoryEntry> directories,
-      SyncOptions options,
-      long interval) {}
+      MountPoint mount, NamespacePath path, List<DirectoryEntry> directories, long interval) {}
 
   /** A directory that is due. */
   public record Ancestor(MountPoint mount, NamespacePath path) {}
@@ -134,7 +130,7 @@ public final class DueAncestors {
     Resolution found = freshness.rules().resolve(view, path).orElseThrow();
     NamespacePath mountPoint = ancestor.mount().path();
     Marks.Covering mark = freshness.marks().covering(view, found, mountPoint, SyncDepth.SELF);
-    LoadType type = freshness.rules().loadType(view, way.path(), way.options());
+    LoadType type = freshness.rules().loadType(view, way.path(), SyncOptions.getDefaultInstance());
     if (mark.invalidated()
         || mark.isOld(way.interval(), now)
         || (mark.isOutdated() && type != LoadType.NEVER)

@@ -1,7 +1,5 @@
 package io.cadastre.server.sync.freshness;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import io.cadastre.core.api.KeyLimits;
 import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.core.api.proto.SyncOptions;
@@ -10,49 +8,40 @@ import io.cadastre.core.config.Configuration;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountResolution;
-import io.cadastre.core.mount.PolicyTable;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.apply.EventRows;
 import io.cadastre.server.access.Caller;
 import io.cadastre.server.access.PathResolver;
 import io.cadastre.server.access.Resolution;
+import io.cadastre.server.admission.User;
 import io.cadastre.server.cache.DirectoryEntry;
 import io.cadastre.server.effects.WriteLeases;
+import io.cadastre.server.mount.MountFreshness;
 import io.cadastre.server.mount.StaleMounts;
 import io.cadastre.server.sync.table.TableRule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Finds the settings that are in force for a path: its sync interval and load type, and the rules
- * for tables and uploads. Reads no marks, and sends no request to a store. Thread-safe.
+ * Finds the settings that are in force for a read and below its path: what {@link MountFreshness}
+ * has decided, and the rules for tables and uploads. Reads no marks, and sends no request to a
+ * store. Thread-safe.
  */
 public final class SyncRules {
-  private static final int MAX_PARSED_INTERVALS = 1_000;
-
   /** Every read checks this many leases, however old they are. */
   private static final int FEW_LEASES = 2;
 
-  private static final String INTERVAL = ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL.name();
   private static final String LOAD_TYPE = ConfigKeys.USER_FILE_METADATA_LOAD_TYPE.name();
 
-  // Keyed by the text of a policy's value, so that a read does not parse it again.
-  private final Cache<String, Long> parsedIntervals =
-      Caffeine.newBuilder().maximumSize(MAX_PARSED_INTERVALS).executor(Runnable::run).build();
   private final PathResolver resolver;
   private final Caller system;
   private final TableRule tables;
   private final StaleMounts staleMounts;
-  private final long defaultInterval;
-  private final LoadType defaultLoadType;
-  private final long silentInterval;
-  private final long fallbackInterval;
+  private final MountFreshness choices;
   private final ReadPaths readPaths = new ReadPaths();
 
   public SyncRules(Configuration configuration, PathResolver resolver, StaleMounts staleMounts) {
@@ -60,12 +49,11 @@ public final class SyncRules {
     this.system = Caller.system(configuration.get(ConfigKeys.SECURITY_SUPERUSER));
     this.tables = new TableRule(resolver.facts());
     this.staleMounts = staleMounts;
-    this.silentInterval = configuration.get(ConfigKeys.CLUSTERS_SILENT_SYNC_INTERVAL).toMillis();
-    this.fallbackInterval = configuration.get(ConfigKeys.EVENTS_FALLBACK_INTERVAL).toMillis();
-    this.defaultInterval =
-        configuration.get(ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL).toMillis();
-    this.defaultLoadType =
-        LoadType.valueOf(configuration.get(ConfigKeys.USER_FILE_METADATA_LOAD_TYPE).name());
+    this.choices = new MountFreshness(configuration, staleMounts);
+  }
+
+  public MountFreshness choices() {
+    return choices;
   }
 
   /** Resolves a path without permission checks; empty if it is below a file. */
@@ -131,8 +119,9 @@ public final class SyncRules {
       SyncDepth depth,
       SyncOptions given) {
     SyncOptions options = WriteLeases.isHeld(view, path) ? WriteLeases.due(given) : given;
-    long interval = interval(view, path, options);
-    return new Read(mount, path, target, depth, options, interval, loadType(view, path, options));
+    long interval = choices.choice(view, mount.mount(), path, options).intervalMillis();
+    LoadType type = choices.loadType(view, mount.mount(), path, options);
+    return new Read(mount, path, target, depth, options, interval, type);
   }
 
   /**
@@ -165,7 +154,7 @@ public final class SyncRules {
     long own = interval(view, path, options);
     long above = interval(view, path.parent(), options);
     LoadType type = loadType(view, path, options);
-    return (own >= 0 && (above < 0 || own < above))
+    return MountFreshness.isShorter(own, above)
         || (type != LoadType.NEVER && type != loadType(view, path.parent(), options));
   }
 
@@ -216,7 +205,7 @@ public final class SyncRules {
   boolean hasLongerIntervalBelow(AppliedView view, Read read) {
     return policiesBelow(view, read.path(), read.options())
         .map(below -> interval(view, below, read.options()))
-        .anyMatch(below -> below < 0 || below > read.interval());
+        .anyMatch(below -> MountFreshness.isShorter(read.interval(), below));
   }
 
   private static Stream<NamespacePath> policiesBelow(
@@ -224,8 +213,9 @@ public final class SyncRules {
     return view.policies().under(path).entrySet().stream()
         .filter(
             policy ->
-                (!options.hasIntervalMillis() && policy.getValue().containsKey(INTERVAL))
-                    || (!isSet(options.getLoadType()) && policy.getValue().containsKey(LOAD_TYPE)))
+                !options.hasIntervalMillis()
+                    || (!MountFreshness.isSet(options.getLoadType())
+                        && policy.getValue().containsKey(LOAD_TYPE)))
         .map(Map.Entry::getKey)
         .filter(below -> !below.equals(path));
   }
@@ -236,76 +226,53 @@ public final class SyncRules {
   }
 
   /**
-   * Returns the first interval that is set by the call, the nearest path policy, the client or the
-   * master. All but the call's own give way to a fallback interval while a peer cluster is
-   * unreachable or the mount's events are failing.
+   * A query whose permissions are as fresh as its mounts require. A recursive read is authorized by
+   * every directory in it, and a comparison of their permissions costs as much as their listings.
+   * So where a store has owners, only a superuser can lengthen the interval of such a read.
    */
-  public long interval(AppliedView view, NamespacePath path, SyncOptions options) {
-    if (options.hasIntervalMillis()) {
-      return options.getIntervalMillis();
+  public Query withFreshPermissions(AppliedView view, User user, Query query) {
+    SyncOptions options = query.options();
+    if (user.operator() || query.depth() != SyncDepth.ALL || !hasOwnChoice(options)) {
+      return query;
     }
-    long configured = configuredInterval(view, path, options);
-    long interval =
-        configured < 0 && silentInterval >= 0 && isSilent(view, path) ? silentInterval : configured;
-    boolean isLonger = fallbackInterval >= 0 && (interval < 0 || interval > fallbackInterval);
-    return isLonger && hasFailingEvents(view, path) ? fallbackInterval : interval;
+    List<NamespacePath> tops = new ArrayList<>(view.policies().under(query.path()).keySet());
+    view.mounts().mountsBelow(query.path()).forEach(mount -> tops.add(mount.path()));
+    tops.add(query.path());
+    long shortest = MountFreshness.UNLIMITED;
+    boolean lengthens = false;
+    for (NamespacePath top : tops) {
+      Optional<MountResolution> mount = view.mounts().resolve(top);
+      if (mount.isPresent()) {
+        long asked = interval(view, top, options);
+        long allowed =
+            mount.get().mount().isBucket() ? asked : choices.permissionsMillis(view, top, asked);
+        lengthens |= allowed != asked;
+        shortest = MountFreshness.isShorter(allowed, shortest) ? allowed : shortest;
+      }
+    }
+    return lengthens
+        ? query.withOptions(options.toBuilder().setIntervalMillis(shortest).build())
+        : query;
   }
 
-  private static boolean hasFailingEvents(AppliedView view, NamespacePath path) {
-    Set<Long> failing = view.image(EventRows.TABLE).failing();
-    return !failing.isEmpty()
-        && view.mounts()
-            .resolve(path)
-            .filter(found -> failing.contains(found.mount().mountId()))
-            .isPresent();
+  /** Whether a call or its client has settings that can change the interval. */
+  public static boolean hasOwnChoice(SyncOptions options) {
+    return options.hasIntervalMillis()
+        || options.hasDefaultIntervalMillis()
+        || MountFreshness.isSet(options.getLoadType())
+        || MountFreshness.isSet(options.getDefaultLoadType());
+  }
+
+  public long interval(AppliedView view, NamespacePath path, SyncOptions options) {
+    return choices.choice(view, path, options).intervalMillis();
+  }
+
+  public LoadType loadType(AppliedView view, NamespacePath path, SyncOptions options) {
+    return choices.loadType(view, path, options);
   }
 
   /** The paths that callers have read on mounts with events. */
   public ReadPaths readPaths() {
     return readPaths;
-  }
-
-  private boolean isSilent(AppliedView view, NamespacePath path) {
-    return !staleMounts.all().isEmpty()
-        && view.mounts()
-            .resolve(path)
-            .filter(found -> !staleMounts.of(found.mount().mountId()).isEmpty())
-            .isPresent();
-  }
-
-  private long configuredInterval(AppliedView view, NamespacePath path, SyncOptions options) {
-    Optional<PolicyTable.Effective> policy = view.policies().effective(path, INTERVAL);
-    if (policy.isPresent()) {
-      return parsedIntervals.get(policy.get().value(), text -> parseInterval(policy.get()));
-    }
-    return options.hasDefaultIntervalMillis()
-        ? options.getDefaultIntervalMillis()
-        : defaultInterval;
-  }
-
-  private static long parseInterval(PolicyTable.Effective policy) {
-    return ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL
-        .parse(policy.value(), "policy " + policy.origin())
-        .toMillis();
-  }
-
-  /** Returns the first load type that is set by the call, a policy, the client or the master. */
-  public LoadType loadType(AppliedView view, NamespacePath path, SyncOptions options) {
-    if (isSet(options.getLoadType())) {
-      return options.getLoadType();
-    }
-    return view.policies()
-        .effective(path, LOAD_TYPE)
-        .map(
-            policy ->
-                ConfigKeys.USER_FILE_METADATA_LOAD_TYPE.parse(
-                    policy.value(), "policy " + policy.origin()))
-        .map(type -> LoadType.valueOf(type.name()))
-        .orElse(
-            isSet(options.getDefaultLoadType()) ? options.getDefaultLoadType() : defaultLoadType);
-  }
-
-  private static boolean isSet(LoadType type) {
-    return type != LoadType.LOAD_TYPE_DEFAULT && type != LoadType.UNRECOGNIZED;
   }
 }

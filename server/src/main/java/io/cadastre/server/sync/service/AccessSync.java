@@ -62,7 +62,7 @@ final class AccessSync {
   private final Parts parts;
   private final Leadership leadership;
   private final User user;
-  private final Query query;
+  private Query query;
   private volatile SharedRuns.Wait wait;
   private final Freshness freshness;
 
@@ -121,6 +121,9 @@ final class AccessSync {
     List<Ancestor> above = List.of();
     Optional<CompletableFuture<?>> batch = Optional.empty();
     try (AppliedView view = leadership.view()) {
+      if (checksAncestors) {
+        query = freshness.rules().withFreshPermissions(view, user, query);
+      }
       verdict = freshness.check(view, query, wait.sinceMillis(), synced);
       if (checksAncestors) {
         checksAncestors = false;

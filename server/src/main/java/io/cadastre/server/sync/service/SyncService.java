@@ -7,6 +7,7 @@ import io.cadastre.core.metrics.Metrics;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.access.PathResolver;
 import io.cadastre.server.admission.User;
+import io.cadastre.server.mount.MountFreshness;
 import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.mount.StaleMounts;
 import io.cadastre.server.sync.freshness.Coverage;
@@ -101,6 +102,10 @@ public final class SyncService {
     return staleMounts;
   }
 
+  public MountFreshness choices() {
+    return memory.rules().choices();
+  }
+
   public ReadPaths readPaths() {
     return memory.rules().readPaths();
   }
@@ -180,7 +185,8 @@ public final class SyncService {
    *
    * @param nowMillis cluster time, not earlier than the leader's
    */
-  public Verdict check(AppliedView view, User user, Query query, long nowMillis) {
+  public Verdict check(AppliedView view, User user, Query asked, long nowMillis) {
+    Query query = memory.rules().withFreshPermissions(view, user, asked);
     Verdict verdict = freshness(null).check(view, query, nowMillis);
     if (!verdict.isFresh()
         || ancestors.ofRead(null, user, view, verdict, query, nowMillis).isEmpty()) {

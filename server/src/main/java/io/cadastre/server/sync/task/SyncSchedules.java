@@ -1,8 +1,8 @@
 package io.cadastre.server.sync.task;
 
 import com.codahale.metrics.Counter;
+import io.cadastre.core.config.ConfigKey;
 import io.cadastre.core.config.ConfigKeys;
-import io.cadastre.core.config.Configuration;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.metrics.MetricNames;
@@ -12,6 +12,7 @@ import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.mount.PolicyTable;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.server.mount.MountFreshness;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncProgress;
 import io.cadastre.server.sync.service.SyncService;
@@ -24,7 +25,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * Syncs each mount that a schedule applies to, and each path inside a mount that has a schedule of
@@ -33,10 +33,9 @@ import java.util.Optional;
  */
 public final class SyncSchedules implements LeaderTask {
   private static final long PERIOD_MILLIS = 250;
-  private static final String KEY = ConfigKeys.USER_FILE_METADATA_SYNC_SCHEDULE.name();
+  private static final ConfigKey<?> KEY = ConfigKeys.USER_FILE_METADATA_SYNC_SCHEDULE;
 
   private final SyncService sync;
-  private final Configuration configuration;
   private final int mostRunning;
   private final Counter begun;
   // Guarded by this.
@@ -61,10 +60,8 @@ public final class SyncSchedules implements LeaderTask {
   /**
    * @param mostRunning the maximum number of concurrent scheduled runs
    */
-  public SyncSchedules(
-      SyncService sync, Configuration configuration, int mostRunning, Metrics metrics) {
+  public SyncSchedules(SyncService sync, int mostRunning, Metrics metrics) {
     this.sync = sync;
-    this.configuration = configuration;
     this.mostRunning = mostRunning;
     this.begun = metrics.counter(MetricNames.SYNC_SCHEDULE_RUNS);
     metrics.gauge(MetricNames.SYNC_SCHEDULE_LATE_SECONDS, () -> Math.max(0, lateMillis) / 1_000);
@@ -110,7 +107,7 @@ public final class SyncSchedules implements LeaderTask {
     if (view.mounts() != mounts || view.policies() != policies) {
       mounts = view.mounts();
       policies = view.policies();
-      targets = targets(mounts, policies);
+      targets = targets(view);
       book.targets(targets, now);
     }
   }
@@ -132,16 +129,16 @@ public final class SyncSchedules implements LeaderTask {
     return due;
   }
 
-  private List<ScheduleBook.Target> targets(MountTable mountTable, PolicyTable policyTable) {
+  private List<ScheduleBook.Target> targets(AppliedView view) {
     Map<NamespacePath, ScheduleBook.Target> found = new HashMap<>();
-    for (MountPoint mount : mountTable.all()) {
+    for (MountPoint mount : view.mounts().all()) {
       if (!mount.inactive()) {
-        add(found, policyTable, mount.path());
+        add(found, view, mount.path());
       }
     }
-    for (NamespacePath path : policyTable.all().keySet()) {
-      if (policyTable.on(path).containsKey(KEY) && isActive(mountTable, path)) {
-        add(found, policyTable, path);
+    for (NamespacePath path : view.policies().all().keySet()) {
+      if (view.policies().on(path).containsKey(KEY.name()) && isActive(view.mounts(), path)) {
+        add(found, view, path);
       }
     }
     return List.copyOf(found.values());
@@ -152,16 +149,12 @@ public final class SyncSchedules implements LeaderTask {
   }
 
   private void add(
-      Map<NamespacePath, ScheduleBook.Target> found, PolicyTable policyTable, NamespacePath path) {
-    Optional<PolicyTable.Effective> policy = policyTable.effective(path, KEY);
-    String origin = policy.map(p -> "policy " + p.origin()).orElse("master");
-    long interval =
-        policy
-            .map(p -> ConfigKeys.USER_FILE_METADATA_SYNC_SCHEDULE.parse(p.value(), origin))
-            .orElseGet(() -> configuration.get(ConfigKeys.USER_FILE_METADATA_SYNC_SCHEDULE))
-            .toMillis();
-    if (interval > 0) {
-      found.put(path, new ScheduleBook.Target(path, interval, origin));
+      Map<NamespacePath, ScheduleBook.Target> found, AppliedView view, NamespacePath path) {
+    long period = sync.choices().scheduleMillis(view, path);
+    if (period > 0) {
+      String origin =
+          MountFreshness.policy(view, path, KEY).map(p -> "policy " + p.origin()).orElse("master");
+      found.put(path, new ScheduleBook.Target(path, period, origin));
     }
   }
 

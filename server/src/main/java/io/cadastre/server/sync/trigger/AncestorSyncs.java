@@ -66,7 +66,8 @@ public final class AncestorSyncs {
   }
 
   /**
-   * The due directories above the path of a read.
+   * The due directories that authorize a read: those above its path, and a listed directory that
+   * the caller's own interval leaves as it is.
    *
    * @param leadership null on a follower
    */
@@ -79,29 +80,31 @@ public final class AncestorSyncs {
     Read read = verdict.state().read();
     SyncOptions given = query.options();
     // The log of a table is always due, but its ancestors are not.
-    long interval =
+    long asked =
         read.options().equals(given) ? read.interval() : rules.interval(view, read.path(), given);
+    long interval =
+        SyncRules.hasOwnChoice(given)
+            ? rules.choices().permissionsMillis(view, read.path(), asked)
+            : asked;
+    boolean withTarget = interval != asked && read.depth() != SyncDepth.SELF;
     List<DirectoryEntry> directories =
-        read.target() != null ? read.target().directories() : directories(view, read.path());
-    Way way = new Way(read.mount().mount(), read.path(), directories, given, interval);
+        read.target() == null || withTarget
+            ? directories(view, read.path())
+            : read.target().directories();
+    Way way = new Way(read.mount().mount(), read.path(), directories, interval);
     return due(leadership, view, way, now);
   }
 
-  /**
-   * The due directories above a path, and the path itself. A caller's interval can only shorten the
-   * configured one, or the caller could keep a permission that the store has revoked.
-   */
+  /** The due directories above a path, and the path itself. */
   public List<Ancestor> ofChange(Leadership leadership, NamespacePath path, SyncOptions given) {
     try (AppliedView view = leadership.view()) {
       Optional<MountResolution> mount = view.mounts().resolve(path);
       if (mount.isEmpty()) {
         return List.of();
       }
-      long asked = rules.interval(view, path, given);
-      long configured = rules.interval(view, path, SyncOptions.getDefaultInstance());
       long interval =
-          asked < 0 || configured < 0 ? Math.max(asked, configured) : Math.min(asked, configured);
-      Way way = new Way(mount.get().mount(), path, directories(view, path), given, interval);
+          rules.choices().permissionsMillis(view, path, rules.interval(view, path, given));
+      Way way = new Way(mount.get().mount(), path, directories(view, path), interval);
       return due(leadership, view, way, leadership.clock().millis());
     }
   }

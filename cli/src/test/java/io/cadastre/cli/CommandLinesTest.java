@@ -74,7 +74,6 @@ final class CommandLinesTest {
           fs update-mount /a --writable --read-only  | mutually exclusive
           fs test /a                                 | Missing required argument
           fs xattr set /a n %% --base64              | not valid base64
-          fs load-metadata / --override-guard        | requires --force
           fs mv /a                                   | Missing required parameter: 'DESTINATION'
           path-conf set /a                           | Missing required parameter: 'KEY=VALUE'
           path-conf set /a nonsense                  | KEY=VALUE

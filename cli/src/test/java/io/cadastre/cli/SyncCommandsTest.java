@@ -140,9 +140,9 @@ final class SyncCommandsTest {
         .containsExactly(
             "Running and queued loads:",
             "  ID  STATE    PATH  OPTIONS  BY        BEGAN             DIRECTORIES  FILES  FAILED  PROGRESS",
-            "  3   RUNNING  /a    -R -F    bob       2026-11-21 22:03  30 of 1,200  2,000  0       2%, 39.0 s left",
+            "  3   RUNNING  /a    -R       bob       2026-11-21 22:03  30 of 1,200  2,000  0       2%, 39.0 s left",
             "  4   WAITING  /a    -R       bob       2026-11-21 22:03  0            0      0       -",
-            "  -   RUNNING  /s    -R -F    schedule  2026-11-21 22:03  0            0      0       -",
+            "  -   RUNNING  /s    -R       schedule  2026-11-21 22:03  0            0      0       -",
             "Mounts with blocked deletions:",
             "  /a  GUARDED: too many",
             "Schedules:",
@@ -150,7 +150,7 @@ final class SyncCommandsTest {
             "  /s    2 h 0 min  2026-11-21 22:03  now   -       policy /s",
             "Finished loads:",
             "  ID  STATE    PATH  OPTIONS  BY   BEGAN             DIRECTORIES  FILES  FAILED  PROGRESS",
-            "  2   GUARDED  /a    -R -F    bob  2026-11-21 22:03  30           2,000  0       -");
+            "  2   GUARDED  /a    -R       bob  2026-11-21 22:03  30           2,000  0       -");
     assertThat(master.onlyCall().getListTasks().getEndedMax()).isEqualTo(10);
 
     master.calls.clear();
@@ -213,7 +213,7 @@ final class SyncCommandsTest {
         .contains(
             "load:     3",
             "state:    DONE",
-            "options:  -R -F",
+            "options:  -R",
             "did:      created 5, updated 0, replaced 0, deleted 0, unchanged 0, skipped 0,"
                 + " failed 2");
     assertThat(result.err())

@@ -4,7 +4,7 @@ package io.cadastre.client;
  * The options of {@link MetadataClient#loadMetadata}.
  *
  * @param recursive whether to load the whole subtree, and not only the path and its children
- * @param force whether to also compare the known entries, and apply the store's deletions
+ * @param force has no effect: every load also updates and deletes the known entries
  * @param overrideGuard whether to apply deletes that the mass-delete guard would hold back
  * @param dryRun whether to only report the differences
  */

@@ -71,7 +71,9 @@ public final class ListingFormat {
   }
 
   private static String children(FileStatus status) {
-    return StatusText.typeLetter(status) == 'd' ? Long.toString(status.getChildCount()) : "-";
+    return StatusText.typeLetter(status) == 'd' && status.getChildCount() >= 0
+        ? Long.toString(status.getChildCount())
+        : "-";
   }
 
   private String size(FileStatus status) {

@@ -34,7 +34,7 @@ public final class StatusText {
             + (status.getAbandoned() ? " (abandoned by its writer)" : ""));
     add(lines, "id", status.getId());
     add(lines, "size", status.getSize());
-    if (typeLetter(status) == 'd') {
+    if (typeLetter(status) == 'd' && status.getChildCount() >= 0) {
       add(lines, "children", status.getChildCount());
     }
     add(lines, "owner", status.getOwner());

@@ -17,8 +17,8 @@ import picocli.CommandLine.Parameters;
     name = "load-metadata",
     aliases = "loadMetadata",
     description = {
-      "Load metadata from a store: the path and its children, or with -R the whole" + " subtree.",
-      "Without -F, entries that are already loaded are not refreshed. Shows progress"
+      "Sync with a store: the path and its children, or with -R the whole subtree.",
+      "Adds new entries, updates changed ones and removes deleted ones. Shows progress"
           + " on a terminal, then a summary that lists any failures. The exit code is 7 if"
           + " some paths failed, or that of the first failure if nothing could be compared.",
       "The load survives leader changes, and the command keeps waiting for it. With --async,"
@@ -33,7 +33,7 @@ public final class LoadMetadataCommand extends ClusterCommand {
   @Option(
       names = {"-F", "--force"},
       description =
-          "Also refresh loaded entries, and remove those that were deleted from the" + " store.")
+          "Has no effect: every load also refreshes the loaded entries, as Alluxio's -F does.")
   private boolean force;
 
   @Option(
@@ -61,10 +61,6 @@ public final class LoadMetadataCommand extends ClusterCommand {
 
   @Override
   protected void check() {
-    if (overrideGuard && !force) {
-      throw MetadataException.invalid(
-          "--override-guard", "requires --force, because only a forced load applies deletions");
-    }
     if (async && (dryRun || progress)) {
       throw MetadataException.invalid(
           "--async",

@@ -149,12 +149,7 @@ public final class LoadMetadataText {
         + ending
         + SizeText.count(end.getDeleted())
         + ", unchanged "
-        + SizeText.count(end.getUnchanged() - end.getNotCompared())
-        + (end.getNotCompared() == 0
-            ? ""
-            : ", already loaded and not compared "
-                + SizeText.count(end.getNotCompared())
-                + " (use -F to compare them)")
+        + SizeText.count(end.getUnchanged())
         + ", skipped "
         + SizeText.count(end.getSkipped())
         + ", failed "
@@ -210,7 +205,7 @@ public final class LoadMetadataText {
     return condition.startsWith("GUARDED")
         ? shown
             + ": the mass-delete guard is blocking deletions. If they are intended, run the"
-            + " command again with -F --override-guard."
+            + " command again with --override-guard."
         : shown;
   }
 

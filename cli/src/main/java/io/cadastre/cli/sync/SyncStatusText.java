@@ -158,9 +158,7 @@ final class SyncStatusText {
       return "restore --to-index " + load.getRestore().getSource().getStateIndex();
     }
     String options =
-        (load.getRecursive() ? "-R " : "")
-            + (load.getForce() ? "-F " : "")
-            + (load.getOverrideGuard() ? "--override-guard" : "");
+        (load.getRecursive() ? "-R " : "") + (load.getOverrideGuard() ? "--override-guard" : "");
     return options.strip();
   }
 

@@ -29,6 +29,10 @@ public record BlockSlice(EntryBlock block, int from, int to, ByteString extras) 
     return new BlockSlice(block, from, Math.max(from + 1, block.firstDirectory(from, to)), extras);
   }
 
+  public BlockSlice withoutChildCounts() {
+    return new BlockSlice(block.withoutChildCounts(), from, to, extras);
+  }
+
   public BlockSlice with(FileStatus more) {
     return new BlockSlice(block, from, to, more.toByteString());
   }

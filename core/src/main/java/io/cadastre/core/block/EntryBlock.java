@@ -24,6 +24,12 @@ public final class EntryBlock {
 
   private static final int STYLE_OVERHEAD_BYTES = 400;
 
+  /** The child count of a directory whose entries the read has not compared with the store. */
+  public static final long UNKNOWN_CHILD_COUNT = -1;
+
+  private static final ByteString UNKNOWN_CHILDREN =
+      FileStatus.newBuilder().setChildCount(UNKNOWN_CHILD_COUNT).build().toByteString();
+
   /** The attributes of an entry that have no column. */
   public static final class Style {
     private final ByteString status;
@@ -121,6 +127,20 @@ public final class EntryBlock {
       index++;
     }
     return index;
+  }
+
+  /** The same entries, whose directories have the child count {@link #UNKNOWN_CHILD_COUNT}. */
+  public EntryBlock withoutChildCounts() {
+    if (!anyDirectory) {
+      return this;
+    }
+    Numbers[] others = columns.clone();
+    others[Column.CHILD_COUNT.ordinal()] = Numbers.ZEROS;
+    List<Style> unknown =
+        styles.stream()
+            .map(one -> one.directory ? new Style(one.status.concat(UNKNOWN_CHILDREN), true) : one)
+            .toList();
+    return new EntryBlock(count, last, names, fingerprints, unknown, styleNumbers, others);
   }
 
   /** An estimate of the heap that it occupies. */

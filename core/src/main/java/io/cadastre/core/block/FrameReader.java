@@ -121,10 +121,12 @@ public final class FrameReader {
     if (entry.hasMtimeMillis()) {
       entry.setMtimeMillis(columns[Column.MODIFIED.ordinal()].get(index));
     }
+    if (entry.getChildCount() != EntryBlock.UNKNOWN_CHILD_COUNT) {
+      entry.setChildCount(columns[Column.CHILD_COUNT.ordinal()].get(index));
+    }
     return entry
         .setId(columns[Column.ID.ordinal()].get(index))
         .setSize(columns[Column.SIZE.ordinal()].get(index))
-        .setChildCount(columns[Column.CHILD_COUNT.ordinal()].get(index))
         .setCtimeMillis(columns[Column.CHANGED.ordinal()].get(index))
         .setCreatedMillis(columns[Column.CREATED.ordinal()].get(index))
         .setSyncedMillis(columns[Column.SYNCED.ordinal()].get(index))

@@ -89,7 +89,8 @@ public final class DurationType implements ValueType<Duration> {
   @Override
   public Optional<String> warning(String text, String defaultText) {
     Duration byDefault = parse(defaultText);
-    return BareNumbers.duration(text, byDefault.equals(NEVER) ? USUAL_INTERVAL : byDefault);
+    boolean isUsual = !byDefault.equals(NEVER) && !byDefault.isZero();
+    return BareNumbers.duration(text, isUsual ? byDefault : USUAL_INTERVAL);
   }
 
   private static long millis(String text) {

@@ -35,6 +35,10 @@ public final class Libc {
 
   private static final int CLONE_FS = 0x200;
   private static final int AT_FDCWD = -100;
+  private static final int AT_SYMLINK_NOFOLLOW = 0x100;
+  private static final int AT_STATX_FORCE_SYNC = 0x2000;
+  private static final int STATX_BASIC_STATS = 0x7ff;
+  private static final int STATX_BYTES = 256;
   private static final int O_PATH_CLOEXEC = 010000000 | 02000000;
 
   /** Holds a POSIX ACL of 31 entries. JNA copies the buffer in each call. */
@@ -101,6 +105,45 @@ public final class Libc {
         byte[] name, Pointer record, Pointer text, long size, long[] found);
 
     static native String strerror(int errno);
+  }
+
+  /** Apart from {@link Calls}, because glibc has had statx only since version 2.28. */
+  private static final class Statx {
+    static final Optional<String> UNAVAILABLE = Calls.UNAVAILABLE.or(Statx::register);
+
+    private static Optional<String> register() {
+      try {
+        Native.register(Statx.class, Platform.C_LIBRARY_NAME);
+        return Optional.empty();
+      } catch (LinkageError e) {
+        return Optional.of("the C library lacks statx; use glibc 2.28 or musl 1.2.5, or later");
+      }
+    }
+
+    static native int statx(int directory, byte[] path, int flags, int mask, byte[] result);
+  }
+
+  /** Why {@link #fetchAttributes} has no effect, with the remedy. */
+  public static Optional<String> cannotFetchReason() {
+    return Statx.UNAVAILABLE;
+  }
+
+  /**
+   * Makes a network file system fetch an entry's attributes from its server, whatever its mount
+   * options are; see AT_STATX_FORCE_SYNC in statx(2). It needs no permission on the entry.
+   *
+   * @return false if it has failed, for example because the entry is missing
+   */
+  public static boolean fetchAttributes(Path path, boolean followLink) {
+    int flags = AT_STATX_FORCE_SYNC | (followLink ? 0 : AT_SYMLINK_NOFOLLOW);
+    return Statx.UNAVAILABLE.isEmpty()
+        && Statx.statx(
+                AT_FDCWD,
+                terminated(path.toString()),
+                flags,
+                STATX_BASIC_STATS,
+                new byte[STATX_BYTES])
+            == 0;
   }
 
   /** Why the functions cannot be called, with the remedy if there is one. */

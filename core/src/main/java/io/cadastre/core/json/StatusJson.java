@@ -38,7 +38,11 @@ public final class StatusJson {
       case KIND -> json.put(name, type(status));
       case NUMBER, TEXT, FLAG -> json.put(name, status.getField(source));
       case DIRECTORY_NUMBER ->
-          json.put(name, status.getKind() == InodeKind.DIRECTORY ? status.getField(source) : null);
+          json.put(
+              name,
+              status.getKind() == InodeKind.DIRECTORY && (long) status.getField(source) >= 0
+                  ? status.getField(source)
+                  : null);
       case OPTIONAL_TEXT, OPTIONAL_FLAG ->
           status.hasField(source) ? json.put(name, status.getField(source)) : json;
       case MODE -> json.put(name, mode(status.getMode()));

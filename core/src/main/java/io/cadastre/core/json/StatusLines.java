@@ -189,7 +189,7 @@ public final class StatusLines {
       case KIND -> out.raw(QUOTE).raw(KINDS[(int) number]).raw(QUOTE);
       case NUMBER -> out.number(number);
       case DIRECTORY_NUMBER ->
-          numbers[FileStatus.KIND_FIELD_NUMBER] == InodeKind.DIRECTORY_VALUE
+          numbers[FileStatus.KIND_FIELD_NUMBER] == InodeKind.DIRECTORY_VALUE && number >= 0
               ? out.number(number)
               : out.raw(NULL);
       case TEXT, OPTIONAL_TEXT ->

@@ -74,6 +74,15 @@ public final class PolicyTable {
     return Optional.ofNullable(nearest);
   }
 
+  /** Whether a path below this one has a policy. */
+  public boolean hasAnyBelow(NamespacePath path) {
+    Node node = root;
+    for (int i = 0; i < path.depth() && node != null; i++) {
+      node = node.children.isEmpty() ? null : node.children.get(path.component(i));
+    }
+    return node != null && !node.children.isEmpty();
+  }
+
   /** Policies at or below a path. */
   public SortedMap<NamespacePath, Map<String, String>> under(NamespacePath path) {
     TreeMap<NamespacePath, Map<String, String>> found = new TreeMap<>();

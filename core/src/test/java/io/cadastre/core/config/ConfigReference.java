@@ -31,7 +31,7 @@ final class ConfigReference {
       | `cadastre.tls.certificate`, `cadastre.tls.key`, `cadastre.tls.ca` | the files that `cadastre security init` creates |
       | `cadastre.security.superuser` | the administrator's user name |
       | `cadastre.master.backup.repository` | the location of [scheduled backups](../operating/backup.md) |
-      | `cadastre.user.file.metadata.sync.interval` | the time after which a read [checks the store again](../concepts/sync.md) |
+      | `cadastre.user.file.metadata.sync.interval` | how old the metadata of a read [may be](../concepts/sync.md); exact by default |
       | `cadastre.masters` | on clients, the host and client port of each master |
 
       ## Scopes

@@ -58,6 +58,7 @@ record NamespaceParts(
             views,
             () -> following.journal().engine().view(),
             counted,
+            syncs.sync().choices(),
             configuration.get(ConfigKeys.LIST_PAGE_ENTRIES));
     NamespaceReads reads =
         new NamespaceReads(

@@ -10,6 +10,7 @@ import io.cadastre.core.api.proto.ListRequest;
 import io.cadastre.core.api.proto.ServedAt;
 import io.cadastre.core.api.proto.ShortList;
 import io.cadastre.core.api.proto.SyncOptions;
+import io.cadastre.core.block.EntryBlock;
 import io.cadastre.core.config.Configuration;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
@@ -395,6 +396,10 @@ public final class NamespaceReads {
             Math.max(view.pastMillis(status.getSyncedMillis()), state.comparedMillis()))
         .setDue(due);
     if (state.target().isDirectory()) {
+      SyncOptions options = call.request().getGetStatus().getSync();
+      if (sync.choices().choice(view, path, options).isExact()) {
+        status.setChildCount(EntryBlock.UNKNOWN_CHILD_COUNT);
+      }
       status.setChildrenSyncedMillis(
           freshness
               .marks()

@@ -13,7 +13,6 @@ import io.cadastre.server.access.Caller;
 import io.cadastre.server.access.PathResolver;
 import io.cadastre.server.access.Permissions;
 import io.cadastre.server.access.Resolution;
-import io.cadastre.server.sync.freshness.Marks;
 import io.cadastre.server.sync.run.DifferenceListener;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.service.ChangeSyncs;
@@ -81,8 +80,7 @@ public final class SyncCommands {
    *
    * @throws MetadataException if the caller lacks permission, or the path is not on a mount
    */
-  public FollowedLoad loadMetadata(LoadMetadataRequest wanted, Caller caller, long deadlineNanos) {
-    LoadMetadataRequest request = wanted;
+  public FollowedLoad loadMetadata(LoadMetadataRequest request, Caller caller, long deadlineNanos) {
     Leadership leadership = leaderships.require();
     NamespacePath path = NamespacePath.of(request.getPath());
     if (request.getOverrideGuard()) {
@@ -92,8 +90,6 @@ public final class SyncCommands {
       Resolution top = resolver.resolve(view, path, caller);
       if (request.getDryRun()) {
         checkMayCompare(caller, top, request.getRecursive());
-      } else if (Marks.impliesForce(view, top)) {
-        request = wanted.toBuilder().setForce(true).build();
       }
     }
     Loads.Load load =
@@ -102,7 +98,6 @@ public final class SyncCommands {
                 leadership,
                 path,
                 request.getRecursive(),
-                request.getForce(),
                 request.getOverrideGuard(),
                 request.getDryRun(),
                 deadlineNanos);

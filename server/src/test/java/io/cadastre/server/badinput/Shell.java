@@ -81,7 +81,11 @@ public final class Shell {
 
   /** Everything that a user can see of the namespace, change indexes included. */
   String state() {
-    return run("fs", "ls", "-R", "--json", "--load-type", "NEVER", "/").succeeds().out()
+    return run("fs", "ls", "-R", "--json", "--load-type", "NEVER", "/")
+            .succeeds()
+            .out()
+            // A refused call may still have synced its path.
+            .replaceAll("\"synced(Millis)?\":[^,}]+", "")
         + run("fs", "mount", "--json").succeeds().out()
         + run("path-conf", "list", "--json").succeeds().out();
   }

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -42,6 +43,11 @@ abstract class CommandsAgainstMaster {
   @AfterAll
   void stop() {
     master.close();
+  }
+
+  /** The loaded paths below this one never expire. */
+  protected final void cache(String path) {
+    client.setPolicy(path, Map.of("cadastre.user.file.metadata.sync.interval", "-1"));
   }
 
   /** Runs `cadastre fs`, which must succeed. */

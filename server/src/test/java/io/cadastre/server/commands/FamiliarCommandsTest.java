@@ -266,6 +266,7 @@ final class FamiliarCommandsTest extends CommandsAgainstMaster {
   void onlyTheCommandLineAdvisesUnchecked() throws IOException {
     Path store = Files.createDirectories(directory.resolve("unseen/d")).getParent();
     fs("mount", "--writable", "/unseen", store.toUri().toString());
+    cache("/unseen");
     assertThat(below("/unseen")).containsExactly("/unseen/d");
     Files.createFile(store.resolve("d/new"));
 

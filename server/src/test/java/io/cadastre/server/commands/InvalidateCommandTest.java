@@ -6,11 +6,17 @@ import io.cadastre.server.badinput.Said;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class InvalidateCommandTest extends CommandsAgainstMaster {
+  @BeforeAll
+  void cache() {
+    cache("/w");
+  }
+
   /** Loads an empty directory, and then creates files in its store. */
   private void writeUnseen(String directory, String... names) throws IOException {
     fs("mkdir", "/w/" + directory);

@@ -41,6 +41,7 @@ final class PrintedCommandsTest extends CommandsAgainstMaster {
 
   @Test
   void forAFileThatGrewInTheStore() throws IOException {
+    cache("/w");
     fs("touch", "/w/a b");
     Files.writeString(store.resolve("a b"), "123");
 

@@ -18,17 +18,8 @@ class WatchCommandTest extends CommandsAgainstMaster {
   @Test
   void aPositionFileResumesEvenAfterAnEditorHasSavedIt() throws IOException {
     Path file = directory.resolve("position");
-    String[] job = {
-      "watch",
-      "/w",
-      "--existing",
-      "--once",
-      "--sync-interval",
-      "0",
-      "--position-file",
-      file.toString()
-    };
-    assertThat(fs("feed", "create", "/w").err()).contains("only after a manual sync");
+    String[] job = {"watch", "/w", "--existing", "--once", "--position-file", file.toString()};
+    assertThat(fs("feed", "create", "/w").err()).isEmpty();
     Files.writeString(store.resolve("old"), "1");
     assertThat(fs(job).out()).hasLineCount(1).endsWith("\texisting\tfile\t1\t/w/old\n");
     Files.writeString(file, "\ufeff" + Files.readString(file).strip() + " \r\n");

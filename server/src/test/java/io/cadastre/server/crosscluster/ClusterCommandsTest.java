@@ -63,6 +63,7 @@ class ClusterCommandsTest {
   private TestMaster start(Path directory, String name) {
     TestMaster master =
         TestMaster.in(directory.resolve(name))
+            .caching()
             .with("cadastre.master.metadata.sync.delete.guard.count", "5")
             .withHttp()
             .start();

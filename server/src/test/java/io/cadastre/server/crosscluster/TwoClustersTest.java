@@ -56,10 +56,12 @@ class TwoClustersTest {
   void start(@TempDir Path directory) {
     london =
         TestMaster.in(directory.resolve("london"))
+            .caching()
             .with("cadastre.master.ufs.events.gap.pause", "100ms")
             .start();
     paris =
         TestMaster.in(directory.resolve("paris"))
+            .caching()
             .with("cadastre.master.cross.cluster.silence", "1s")
             .withHttp()
             .start();
@@ -320,6 +322,7 @@ class TwoClustersTest {
 
   @Test
   void answersSayThatTheOtherIsOutOfContact() {
+    paris.client().setPolicy("/lake", Map.of("cadastre.user.file.metadata.sync.interval", "1h"));
     joinBoth();
     write("file", 1);
     await().until(() -> size("file") == 1);
@@ -341,8 +344,7 @@ class TwoClustersTest {
   }
 
   @Test
-  void anIntervalStandsInForNewsWhileTheOtherIsOutOfContact() {
-    paris.with("cadastre.master.cross.cluster.silent.sync.interval", "0").restart();
+  void aMountThatNeverExpiresIsExactWhileTheOtherIsOutOfContact() {
     store.write("file", 1);
     assertThat(size("file")).isEqualTo(1);
     store.write("file", 2);
@@ -354,6 +356,21 @@ class TwoClustersTest {
     store.write("file", 3);
 
     await().until(() -> size("file") == 3);
+    store.write("file", 4);
+    assertThat(size("file")).isEqualTo(4);
+  }
+
+  @Test
+  void aPeerAloneLeavesAMountExact() {
+    paris.exact().restart();
+    joinBoth();
+    write("file", 1);
+    awaitLondon();
+    assertThat(size("file")).isEqualTo(1);
+
+    store.write("file", 2);
+
+    assertThat(size("file")).isEqualTo(2);
   }
 
   /**

@@ -49,7 +49,7 @@ class EffectsTest {
   @BeforeAll
   static void start(@TempDir Path directory) {
     Stream.of("d/f", "file").forEach(path -> STORE.write(path, 1));
-    master = TestMaster.in(directory).withInMemoryJournal().start();
+    master = TestMaster.in(directory).caching().withInMemoryJournal().start();
     MetadataClient client = master.client();
     client.mount("/m", STORE.uri(), MountOptions.DEFAULT.withWritable(true));
     client.count("/m");

@@ -116,8 +116,8 @@ class ApiTest {
       Map<String, Object> shown = object(shell.run("--json", "fs", "stat", path).succeeds().out());
       // These go on by themselves.
       assertThat(told).containsKey("stateIndex");
-      told.keySet().removeAll(List.of("stateIndex", "syncDue"));
-      shown.keySet().removeAll(List.of("stateIndex", "syncDue"));
+      told.keySet().removeAll(List.of("stateIndex", "syncDue", "synced", "syncedMillis"));
+      shown.keySet().removeAll(List.of("stateIndex", "syncDue", "synced", "syncedMillis"));
       assertThat(told).isEqualTo(shown);
     }
   }

@@ -37,6 +37,7 @@ class LongChangesTest {
   void start(@TempDir Path directory) {
     master =
         TestMaster.in(directory)
+            .caching()
             .withInMemoryJournal()
             .withHttp()
             .with("cadastre.master.call.timeout", "10m")

@@ -30,7 +30,7 @@ class ObjectOverwriteTest {
 
   @BeforeAll
   static void start(@TempDir Path directory) {
-    master = TestMaster.in(directory).withHttp().start();
+    master = TestMaster.in(directory).caching().withHttp().start();
     client = master.client();
     api = new TestingApi(master);
     MountOptions writable = MountOptions.DEFAULT.withWritable(true);

@@ -89,7 +89,7 @@ class TimeRepairTest {
 
   @BeforeEach
   void prepare() {
-    master = TestMaster.in(directory.resolve("master")).withHttp().withClusterTime(clock);
+    master = TestMaster.in(directory.resolve("master")).caching().withHttp().withClusterTime(clock);
     client = master.client();
     api = new TestingApi(master);
   }

@@ -40,6 +40,7 @@ class WriteLeaseTest {
     bucket.write("t/d/old", 1);
     master =
         TestMaster.in(directory)
+            .caching()
             .withInMemoryJournal()
             .withHttp()
             .with("cadastre.master.metadata.sync.invalidated.rate", "0");

@@ -96,6 +96,9 @@ final class BackgroundCosts implements AutoCloseable {
             .withProperties(Map.of(MemoryUnderFileSystemFactory.EVENTS, "true")));
     // Enabling events invalidates the mount.
     sleep(Duration.ofSeconds(1));
+    // The mount is exact until its source has reported a change.
+    writeWithEvent("landing/first");
+    sleep(Duration.ofSeconds(1));
     client.loadMetadata(MOUNT, LoadOptions.DEFAULT.withRecursive(true).withForce(true), p -> {});
     client.feeds().create(MOUNT, FeedOptions.DEFAULT);
     sleep(SETTLING);

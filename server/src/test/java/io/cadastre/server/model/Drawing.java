@@ -192,7 +192,7 @@ final class Drawing {
       }
     }
     Step.Load load = new Step.Load(path, recursive, force, trouble, troubled);
-    Effects.load(namespace, load, Marks.NONE);
+    Effects.load(namespace, load);
     add(load, 1);
   }
 
@@ -201,10 +201,10 @@ final class Drawing {
     if (withSync) {
       // Store and namespace agree, so that the sync must not change anything,
       Step.Load first = new Step.Load(Scenario.WRITABLE, true, true, Trouble.NONE, "");
-      Effects.load(namespace, first, Marks.NONE);
+      Effects.load(namespace, first);
       add(first, 1);
       // A file that took a directory's place, or the other way round, takes a second look.
-      Effects.load(namespace, first, Marks.NONE);
+      Effects.load(namespace, first);
       add(first, 1);
     }
     int wanted = dice.between(3, 16);

@@ -2,7 +2,6 @@ package io.cadastre.server.model;
 
 import io.cadastre.server.model.Step.Freshness;
 import io.cadastre.server.model.Step.Question;
-import io.cadastre.server.model.Step.Trouble;
 
 /** What reads and syncs do to the namespace. */
 final class Effects {
@@ -35,30 +34,13 @@ final class Effects {
                 && marks.isOutdated(namespace, read.path(), covered));
     boolean listsAll =
         read.freshness() == Freshness.LOAD_MISSING && covered != SyncModel.Depth.SELF;
-    due |=
-        listsAll
-            && covered == SyncModel.Depth.ALL
-            && marks.isSubtreeUncovered(namespace, read.path());
-    boolean checksFileAbove =
-        read.freshness() == Freshness.LOAD_MISSING && isBelowFile(namespace, read.path());
-    if (read.freshness() == Freshness.NOW || checksFileAbove || (due && listsAll)) {
+    if (read.freshness() == Freshness.NOW || listsAll) {
       SyncModel.compare(namespace, read.path(), depth, SyncModel.Scope.ALL);
     } else if (due) {
       compare(namespace, read.path(), depth, marks);
-    } else if (loads(read.freshness(), believed)
-        && !(self && namespace.find(read.path()) != null)) {
-      SyncModel.run(namespace, read.path(), depth, false, Trouble.NONE, "", marks);
+    } else if (loads(read.freshness(), believed) && known == null) {
+      SyncModel.compare(namespace, read.path(), depth, SyncModel.Scope.ALL);
     }
-  }
-
-  private static boolean isBelowFile(Namespace namespace, String path) {
-    for (int slash = path.indexOf('/', 1); slash > 0; slash = path.indexOf('/', slash + 1)) {
-      Inode above = namespace.find(path.substring(0, slash));
-      if (above != null && !above.directory) {
-        return true;
-      }
-    }
-    return false;
   }
 
   /** Who reads everything below a path reads the mounts there. */
@@ -106,14 +88,12 @@ final class Effects {
     return any;
   }
 
-  static void load(Namespace namespace, Step.Load load, Marks marks) {
+  static void load(Namespace namespace, Step.Load load) {
     SyncModel.run(
         namespace,
         load.path(),
         load.recursive() ? SyncModel.Depth.ALL : SyncModel.Depth.CHILDREN,
-        load.force(),
         load.trouble(),
-        load.troubled(),
-        marks);
+        load.troubled());
   }
 }

@@ -139,6 +139,11 @@ final class EventsRun implements Run {
     world.client.loadMetadata(
         MOUNT, LoadOptions.DEFAULT.withRecursive(true).withForce(true), progress -> {});
     require(state().equals("unproven"), "a source without any event is " + state());
+    store.write("table/p0/unproven", 1);
+    require(
+        names("table/p0", ReadOptions.DEFAULT).contains("unproven"),
+        "a mount whose source is unproven is not exact");
+    report("table/p0/unproven", Scope.ENTRY);
   }
 
   private void healthy() {
@@ -292,10 +297,9 @@ final class EventsRun implements Run {
     require(state().equals("failing"), "a silent source is " + state());
     String other = "table/p2";
     store.write(other + "/silent", 1);
-    await(
-        "the fallback interval applies",
-        65,
-        () -> names(other, ReadOptions.DEFAULT).contains("silent"));
+    require(
+        names(other, ReadOptions.DEFAULT).contains("silent"),
+        "a mount whose source is failing is not exact");
     return unread;
   }
 

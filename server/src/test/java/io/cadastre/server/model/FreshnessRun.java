@@ -2,6 +2,7 @@ package io.cadastre.server.model;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import io.cadastre.client.ReadOptions;
 import io.cadastre.core.api.proto.ClusterReport;
 import io.cadastre.core.api.proto.JoinClusters;
 import io.cadastre.core.api.proto.LoadType;
@@ -177,7 +178,11 @@ final class FreshnessRun implements Run {
     ClusterReport report = site.client().admin().clusters(ManageRequest.getDefaultInstance());
     return report.getClustersCount() > 0
         && report.getClusters(0).getState().equals("CONNECTED")
-        && site.client().exists(mountPoint).served().staleReason().isEmpty();
+        && site.client()
+            .exists(mountPoint, ReadOptions.DEFAULT.withSyncIntervalMillis(-1))
+            .served()
+            .staleReason()
+            .isEmpty();
   }
 
   private void await(String problem, BooleanSupplier condition) {
@@ -298,7 +303,12 @@ final class FreshnessRun implements Run {
       policies.setInterval(mount.point(), dice.oneOf(brief, HOUR_MILLIS));
     }
     for (int left = dice.between(1, 3); left > 0; left--) {
-      String path = mount.resolve(store.paths.directory());
+      String directory = store.paths.directory();
+      // PathPolicies does not follow the unmount that would remove such a policy.
+      if (store.innerMountOf(mount).filter(inner -> inner.hides(directory)).isPresent()) {
+        continue;
+      }
+      String path = mount.resolve(directory);
       if (dice.chance(70)) {
         policies.setInterval(path, dice.oneOf(0L, brief, brief, -1L));
       } else {
@@ -414,6 +424,8 @@ final class FreshnessRun implements Run {
     return dice.oneOf(
         List.of(-1L),
         List.of(0L),
+        List.of(MountReader.BY_POLICY),
+        List.of(MountReader.BY_POLICY, -1L),
         List.of(-1L, 0L),
         List.of(-1L, brief, HOUR_MILLIS),
         List.of(-1L, 0L, brief, HOUR_MILLIS));

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.ToLongFunction;
 
 /**
@@ -32,14 +32,14 @@ final class Judgment {
   /**
    * Begins the read.
    *
-   * @param tolerances by absolute path
+   * @param tolerances by mount and absolute path
    */
   Judgment(
       Invariants invariants,
       Mount mount,
       Optional<InnerMount> inner,
       String top,
-      Function<String, Tolerance> tolerances,
+      BiFunction<Mount, String, Tolerance> tolerances,
       String what) {
     this.invariants = invariants;
     this.mount = mount;
@@ -51,8 +51,9 @@ final class Judgment {
     this.innerRead = this.inner.map(below -> begin(below.mount(), "", tolerances));
   }
 
-  private static Read begin(Mount mount, String top, Function<String, Tolerance> tolerances) {
-    return mount.oracle().beginRead(top, path -> tolerances.apply(mount.resolve(path)));
+  private static Read begin(
+      Mount mount, String top, BiFunction<Mount, String, Tolerance> tolerances) {
+    return mount.oracle().beginRead(top, path -> tolerances.apply(mount, mount.resolve(path)));
   }
 
   /**

@@ -108,7 +108,8 @@ final class LargeChange {
       check(bucket.ids(source).equals(ids), "the inode ids have changed");
     }
     // Whatever happened, the next access must show the store.
-    world.client.count(Bucket.MOUNT, ReadOptions.DEFAULT.withLoadType(LoadType.ONCE));
+    world.client.count(
+        Bucket.MOUNT, ReadOptions.DEFAULT.withLoadType(LoadType.ONCE).withSyncIntervalMillis(-1));
     bucket.checkMirrored(Invariant.LARGE_CHANGES);
   }
 

@@ -11,7 +11,6 @@ import io.cadastre.server.model.Step.Trouble;
 import io.cadastre.ufs.spi.UfsException.Kind;
 import io.cadastre.ufs.testing.MemoryStore;
 import io.cadastre.ufs.testing.StoreOperation;
-import java.util.List;
 import java.util.Map;
 
 /** `load-metadata`, of stores that are well or in trouble. Used by the run's thread. */
@@ -31,8 +30,7 @@ final class Loads {
     Inode top = namespace.find(step.path());
     boolean troubled = step.trouble() != Trouble.NONE && top != null && top.directory;
     Map<String, Inode> before = troubled ? Comparison.expected(step.path(), top, true) : Map.of();
-    Effects.load(
-        namespace, step, step.force() ? Marks.NONE : world.marksFor(List.of(step.path()), true));
+    Effects.load(namespace, step);
     MemoryStore memory = world.store(step.path());
     trouble(step, store, memory);
     try {

@@ -289,12 +289,6 @@ final class Marks {
     return covering != null && covering.isOutdated();
   }
 
-  /** With the load type ALWAYS no listing is fresh, so none can stand for a leaf's subtree. */
-  boolean isSubtreeUncovered(Namespace namespace, String path) {
-    Covering covering = matter() ? covering(namespace, path, Depth.ALL) : null;
-    return covering != null && (covering.isDue() || covering.isOutdated());
-  }
-
   private static boolean isLeaf(Inode node) {
     return node != null
         && node.directory

@@ -25,14 +25,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /**
  * Reads the mounts of a {@link SharedStore}, and passes each response to the mount's oracle. Used
  * by several simulated threads.
  */
 final class MountReader {
-  /** In place of an interval: the read has no options of its own, so path policies decide. */
+  /**
+   * In place of an interval: the read has no options of its own, so path policies or the default
+   * decide.
+   */
   static final long BY_POLICY = -2;
 
   /** Marks have whole milliseconds. */
@@ -206,18 +209,19 @@ final class MountReader {
   }
 
   /** The tolerance for each absolute path, of a read that begins now. */
-  private Function<String, Tolerance> tolerances(Mount mount, long intervalMillis) {
+  private BiFunction<Mount, String, Tolerance> tolerances(Mount mount, long intervalMillis) {
     if (intervalMillis != BY_POLICY) {
       Tolerance own = new Tolerance(maxAgeNanos(intervalMillis), LoadType.ONCE);
-      return path -> own;
+      return (on, path) -> own;
     }
     PathPolicies policies = mount.site().policies();
     int version = policies.version();
-    return path ->
+    return (on, path) ->
         policies.statesSince(version).stream()
             .map(
                 state ->
-                    new Tolerance(maxAgeNanos(state.intervalMillis(path)), state.loadType(path)))
+                    new Tolerance(
+                        maxAgeNanos(state.intervalMillis(on, path)), state.loadType(on, path)))
             .reduce(Tolerance::or)
             .orElseThrow();
   }

@@ -183,7 +183,7 @@ final class Namespace {
     Verdict verdict = applyOnce(change);
     List<String> synced = syncedAfter(change, verdict);
     for (String path : synced) {
-      SyncModel.run(this, path, SyncModel.Depth.SELF, true, Step.Trouble.NONE, "", Marks.NONE);
+      SyncModel.run(this, path, SyncModel.Depth.SELF, Step.Trouble.NONE, "");
     }
     return synced.isEmpty() ? verdict : applyOnce(change);
   }

@@ -22,12 +22,14 @@ import java.util.stream.Collectors;
 final class PathPolicies {
   /** All policies of a cluster. */
   record State(Map<String, Long> intervals, Map<String, LoadType> loadTypes) {
-    long intervalMillis(String path) {
-      return nearest(intervals, path).orElse(-1L);
+    /** The longest interval that can apply: a mount's events may be working or not. */
+    long intervalMillis(SharedStore.Mount mount, String path) {
+      boolean caches = mount.hasEvents() || loadType(mount, path) == LoadType.NEVER;
+      return nearest(intervals, mount, path).orElse(caches ? -1L : 0L);
     }
 
-    LoadType loadType(String path) {
-      return nearest(loadTypes, path).orElse(LoadType.ONCE);
+    LoadType loadType(SharedStore.Mount mount, String path) {
+      return nearest(loadTypes, mount, path).orElse(LoadType.ONCE);
     }
   }
 
@@ -125,8 +127,10 @@ final class PathPolicies {
     return (path + "/").startsWith(top + "/");
   }
 
-  private static <T> Optional<T> nearest(Map<String, T> values, String path) {
-    for (String at = path; !at.isEmpty(); at = at.substring(0, at.lastIndexOf('/'))) {
+  /** The policies of a mount do not reach the mounts below it. */
+  private static <T> Optional<T> nearest(
+      Map<String, T> values, SharedStore.Mount mount, String path) {
+    for (String at = path; isWithin(at, mount.point()); at = at.substring(0, at.lastIndexOf('/'))) {
       if (values.containsKey(at)) {
         return Optional.of(values.get(at));
       }

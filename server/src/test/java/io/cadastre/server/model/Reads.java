@@ -23,6 +23,7 @@ import java.util.Map;
 /** Reads, and listings that the run makes for itself. Used by the run's thread. */
 final class Reads {
   private static final int PAGE_ENTRIES = 37;
+  private static final ReadOptions CACHED = ReadOptions.DEFAULT.withSyncIntervalMillis(-1);
 
   private final World world;
   private final Namespace namespace;
@@ -39,9 +40,10 @@ final class Reads {
   private static ReadOptions options(Freshness freshness) {
     return switch (freshness) {
       case KNOWN -> ReadOptions.DEFAULT;
-      case LOAD_MISSING -> ReadOptions.DEFAULT.withLoadType(LoadType.ALWAYS);
-      case LOAD_ONCE -> ReadOptions.DEFAULT.withLoadType(LoadType.ONCE);
-      case NOW -> ReadOptions.DEFAULT.withSyncIntervalMillis(0);
+      case LOAD_MISSING -> CACHED.withLoadType(LoadType.ALWAYS);
+      case LOAD_ONCE -> CACHED.withLoadType(LoadType.ONCE);
+      // The masters' load type NEVER is their only choice of a cache, so this read is exact.
+      case NOW -> ReadOptions.DEFAULT.withLoadType(LoadType.ONCE);
     };
   }
 

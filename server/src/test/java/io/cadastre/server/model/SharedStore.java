@@ -47,7 +47,7 @@ final class SharedStore implements AutoCloseable {
   /** A cluster, under the name that its peer knows. */
   record Site(String name, MetadataClient client, OwnCalls calls, PathPolicies policies) {}
 
-  record Mount(Site site, String point, FreshnessOracle oracle) {
+  record Mount(Site site, String point, FreshnessOracle oracle, boolean hasEvents) {
     String resolve(String path) {
       return path.isEmpty() ? point : point + "/" + path;
     }
@@ -199,7 +199,8 @@ final class SharedStore implements AutoCloseable {
         new Mount(
             site,
             point,
-            new FreshnessOracle(world.invariants, world.scheduler::now, values, bucket)));
+            new FreshnessOracle(world.invariants, world.scheduler::now, values, bucket),
+            events));
   }
 
   void setInnerMount(InnerMount mounted) {

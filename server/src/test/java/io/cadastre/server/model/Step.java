@@ -29,11 +29,11 @@ sealed interface Step {
   enum Freshness {
     /** What is known. */
     KNOWN,
-    /** What is missing is loaded. */
+    /** Load type ALWAYS: listings are compared, and missing paths are looked up. */
     LOAD_MISSING,
     /** What is missing is loaded, unless it is believed absent; of the path itself only. */
     LOAD_ONCE,
-    /** Interval 0: compared with the store. */
+    /** The default: compared with the store. */
     NOW
   }
 

@@ -51,25 +51,15 @@ final class SyncModel {
 
   private final Namespace namespace;
   private final StoreModel store;
-  private final boolean refresh;
   private final Step.Trouble trouble;
   private final String troubled;
   private final Scope scope;
-  private final Marks marks;
   private final List<Removal> removals = new ArrayList<>();
 
   private SyncModel(
-      Namespace namespace,
-      StoreModel store,
-      boolean refresh,
-      Step.Trouble trouble,
-      String at,
-      Scope scope,
-      Marks marks) {
-    this.marks = marks;
+      Namespace namespace, StoreModel store, Step.Trouble trouble, String at, Scope scope) {
     this.namespace = namespace;
     this.store = store;
-    this.refresh = refresh;
     this.trouble = trouble;
     this.troubled = at;
     this.scope = scope;
@@ -78,29 +68,19 @@ final class SyncModel {
   /**
    * Syncs a path on a mount.
    *
-   * @param refresh whether what is known is compared; else only what is missing is loaded, except
-   *     in a directory that was never listed
    * @param at where the trouble is
    */
-  static void run(
-      Namespace namespace,
-      String path,
-      Depth depth,
-      boolean refresh,
-      Step.Trouble trouble,
-      String at,
-      Marks marks) {
+  static void run(Namespace namespace, String path, Depth depth, Step.Trouble trouble, String at) {
     StoreModel store = namespace.storeOf(path);
     if (trouble != Step.Trouble.GONE) {
-      new SyncModel(namespace, store, refresh, trouble, at, Scope.ALL, marks).run(path, depth);
+      new SyncModel(namespace, store, trouble, at, Scope.ALL).run(path, depth);
     }
   }
 
   /** Compares a path with its store, which is well. */
   static void compare(Namespace namespace, String path, Depth depth, Scope scope) {
     StoreModel store = namespace.storeOf(path);
-    new SyncModel(namespace, store, true, Step.Trouble.NONE, "", scope, Marks.NONE)
-        .run(path, depth);
+    new SyncModel(namespace, store, Step.Trouble.NONE, "", scope).run(path, depth);
   }
 
   /**
@@ -175,12 +155,7 @@ final class SyncModel {
         continue;
       }
       Inode there = store.find(at);
-      boolean losesRows =
-          known != null
-              && known.directory
-              && !known.children.isEmpty()
-              && (there == null || !there.directory);
-      entry(parent, name, known, there, refresh || (losesRows && marks.lacksListing(known)));
+      entry(parent, name, known, there);
       if (there == null && known == null) {
         namespace.absent.saidAbsent(parent, name);
       }
@@ -193,13 +168,13 @@ final class SyncModel {
   }
 
   /** Compares one entry; what takes something away is put off. */
-  private void entry(Inode parent, String name, Inode known, Inode there, boolean compares) {
+  private void entry(Inode parent, String name, Inode known, Inode there) {
     if (known == null) {
       if (there != null) {
         parent.children.put(name, created(there));
         parent.changeIndexKnown = false;
       }
-    } else if (!compares || known.incomplete && (there == null || !there.directory)) {
+    } else if (known.incomplete && (there == null || !there.directory)) {
       return;
     } else if (there == null) {
       removals.add(new Removal(parent, name, known, null));
@@ -279,7 +254,7 @@ final class SyncModel {
       if (trouble == Step.Trouble.UNREADABLE && Paths.child(path, name).equals(troubled)) {
         continue;
       }
-      entry(known, name, known.children.get(name), stored, refresh || marks.lacksListing(known));
+      entry(known, name, known.children.get(name), stored);
       if (queue != null && stored != null && stored.directory) {
         queue.add(Paths.child(path, name));
       }

@@ -265,9 +265,11 @@ class FeedTest {
   void aWaitingReaderGetsAnOutsideChangeAndTheUnmount() {
     users.store.write("old", 1);
     users.mount();
+    String interval = ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL.name();
+    admin.setPolicy("/m", Map.of(interval, "-1"));
     assertThat(admin.feeds().create("/m", FeedOptions.DEFAULT).value().getNotice())
         .contains("manual sync");
-    admin.setPolicy("/m", Map.of(ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL.name(), "0"));
+    admin.unsetPolicy("/m", List.of(interval));
     assertThat(admin.feeds().create("/m", FeedOptions.DEFAULT).value().getNotice()).isEmpty();
     String loaded = now("/m");
     var waiting = admin.feeds().readAsync("/m", loaded, 0, MINUTE);

@@ -53,7 +53,7 @@ class HungStoreTest {
   }
 
   private void start(String storeDeadline) {
-    start(TestMaster.in(directory), storeDeadline);
+    start(TestMaster.in(directory).caching(), storeDeadline);
   }
 
   private void start(TestMaster settings, String storeDeadline) {
@@ -174,7 +174,9 @@ class HungStoreTest {
   @Test
   void whoWaitsForItIsNotAllThatAMasterTakes() {
     master.close();
-    start(TestMaster.in(directory.resolve("few")).with("cadastre.master.calls.max", "40"), "1m");
+    start(
+        TestMaster.in(directory.resolve("few")).caching().with("cadastre.master.calls.max", "40"),
+        "1m");
     for (int i = 0; i < CROWD; i++) {
       hung.write("d" + i + "/f", 1);
     }

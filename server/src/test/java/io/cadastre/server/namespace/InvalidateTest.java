@@ -23,6 +23,7 @@ class InvalidateTest {
   @BeforeEach
   void start(@TempDir Path directory) {
     users = new TwoUsers(directory);
+    users.cache();
     users.directory("d", "alice", 0755);
     Stream.of("d/gone", "d/file", "d/sub/old").forEach(path -> users.store.write(path, 1));
     users.mount();

@@ -46,7 +46,7 @@ class MountOwnerTest {
 
   @BeforeEach
   void start(@TempDir Path directory) {
-    master = TestMaster.in(directory).withInMemoryJournal().start();
+    master = TestMaster.in(directory).caching().withInMemoryJournal().start();
     admin = master.client();
     store.write("f", 1);
     store.write("d/g", 1);

@@ -93,6 +93,7 @@ class SubtreeRemovalTest {
 
   @Test
   void noOptionDeletesAClosedTreeOfAStoreLoadedOrNot() {
+    users.cache();
     users.directory("t", "alice", 0777);
     users.directory("t/private", "alice", 0700);
     store.write("t/private/f", 1);
@@ -149,6 +150,7 @@ class SubtreeRemovalTest {
 
   @Test
   void aBucketIsJudgedByItsRowsAndAnUnlistedDirectoryMayHaveEntries() {
+    users.cache();
     store.setOwnership(false).write("t/private/f", 1);
     users.mount();
     own("/m", "alice", 0777);

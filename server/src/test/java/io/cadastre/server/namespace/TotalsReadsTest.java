@@ -64,7 +64,7 @@ class TotalsReadsTest {
 
     @BeforeAll
     void start(@TempDir Path directory) {
-      master = TestMaster.in(directory).withInMemoryJournal().withHttp();
+      master = TestMaster.in(directory).caching().withInMemoryJournal().withHttp();
       admin = master.withFormatLevel(formatLevel()).start().client();
       bob = admin.withCaller(new CallerIdentity("bob", List.of("staff")));
       admin.exists("/");

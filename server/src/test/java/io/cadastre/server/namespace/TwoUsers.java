@@ -16,6 +16,7 @@ import io.cadastre.ufs.testing.MemoryStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
@@ -36,6 +37,11 @@ final class TwoUsers implements AutoCloseable {
     alice = admin.withCaller(new CallerIdentity("alice", List.of()));
     bob = admin.withCaller(new CallerIdentity("bob", List.of()));
     store.attributes("", null, null, 0777);
+  }
+
+  /** Loaded paths of all mounts never expire. */
+  void cache() {
+    admin.setPolicy("/", Map.of("cadastre.user.file.metadata.sync.interval", "-1"));
   }
 
   private final class SkippingTime implements TimeSource {

@@ -67,7 +67,11 @@ class FollowerReadsTest {
         new MasterCluster(
             directory.resolve("masters"),
             PlantedBug.NONE,
-            Map.of("cadastre.master.read.wait.max", "3s"));
+            Map.of(
+                "cadastre.master.read.wait.max",
+                "3s",
+                "cadastre.user.file.metadata.sync.interval",
+                "-1"));
     client = cluster.client();
     for (String address : cluster.addresses()) {
       channels.add(NettyChannelBuilder.forTarget(address).usePlaintext().build());

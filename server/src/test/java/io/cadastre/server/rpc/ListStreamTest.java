@@ -117,6 +117,7 @@ class ListStreamTest {
             views,
             master::view,
             new ServedReads(null, null, null),
+            null,
             2_000);
     opening.complete(
         lists

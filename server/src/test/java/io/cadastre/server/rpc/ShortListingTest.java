@@ -58,6 +58,7 @@ class ShortListingTest {
   void start(@TempDir Path directory) {
     master =
         TestMaster.in(directory)
+            .caching()
             .withInMemoryJournal()
             .with("cadastre.master.planner.threads", "2")
             .start();

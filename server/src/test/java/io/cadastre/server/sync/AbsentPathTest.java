@@ -58,6 +58,7 @@ class AbsentPathTest {
   private void start() {
     sync.start(MountOptions.DEFAULT.withWritable(true));
     sync.load("/m", ALL);
+    sync.expireMarks();
   }
 
   private long lookups() {
@@ -313,6 +314,7 @@ class AbsentPathTest {
     start();
     sync.store.write("other/late", 1);
     sync.load("/m", ALL);
+    sync.expireMarks();
     sync.client.delete("/m/other/late", HERE_ONLY);
     Gate gate = sync.store.faults().on(StoreOperation.STATUS).at("a/late").times(1).pauseAfter();
     CompletableFuture<Answer<Boolean>> check =

@@ -73,6 +73,7 @@ public abstract class AbstractSyncFailuresTest {
     store = open(directory.resolve("store"));
     master =
         TestMaster.in(directory.resolve("master"), moments.stores())
+            .caching()
             .with("cadastre.master.metadata.sync.delete.guard.count", "20")
             .with("cadastre.master.ufs.deadline", "2s")
             .with("cadastre.master.ufs.breaker.pause.min", "50ms")
@@ -209,7 +210,7 @@ public abstract class AbstractSyncFailuresTest {
     }
     // On a busy machine the writes take so long that the store closes the master's idle
     // connections.
-    await().untilAsserted(() -> run("fs", "load-metadata", "-R", mount).succeeds());
+    await().untilAsserted(() -> run("fs", "load-metadata", "-R", mount + "/many").succeeds());
     before = known();
     assertThat(before).containsKeys(mount + "/goes", mount + "/many/f10000");
   }

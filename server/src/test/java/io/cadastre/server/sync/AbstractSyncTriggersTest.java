@@ -62,13 +62,6 @@ public abstract class AbstractSyncTriggersTest {
           "sub/deep f1",
           "there f1");
 
-  /** What is new in the directory itself is loaded; what is known stays as it was. */
-  private static final List<String> NEW_CHILDREN = with(BEFORE, "born f1", "new d");
-
-  /** What is new anywhere below is loaded; what is known stays as it was. */
-  private static final List<String> NEW_BELOW =
-      with(BEFORE, "born f1", "new d", "new/inner f1", "sub/late f1");
-
   /** The directory's children as they are now; what is below them as it was. */
   private static final List<String> CHILDREN =
       List.of(
@@ -144,6 +137,7 @@ public abstract class AbstractSyncTriggersTest {
     // The tests' directories are neighbors, so read-ahead would sync more than their triggers do.
     master =
         TestMaster.in(directory.resolve("master"))
+            .caching()
             .with("cadastre.master.metadata.sync.read.ahead", "0")
             .withClusterTime(time)
             .start();
@@ -284,7 +278,7 @@ public abstract class AbstractSyncTriggersTest {
   }
 
   @Test
-  void withoutAnIntervalNothingIsSeenThatIsKnownOrListed() {
+  void atIntervalMinusOneNothingIsSeenThatIsKnownOrListed() {
     assertThat(list(path, false, ReadOptions.DEFAULT)).isEqualTo(direct(expected(BEFORE)));
     assertThat(list(path, true, ReadOptions.DEFAULT)).isEqualTo(expected(BEFORE));
     for (String entry : expected(BEFORE)) {
@@ -296,16 +290,23 @@ public abstract class AbstractSyncTriggersTest {
   }
 
   @Test
-  void withoutAnIntervalAStatFindsWhatIsNotKnown() {
+  void atIntervalMinusOneAStatFindsWhatIsNotKnown() {
     assertThat(stat("born", ReadOptions.DEFAULT)).isEqualTo("born f1");
     assertThat(stat("new/inner", ReadOptions.DEFAULT)).isEqualTo("new/inner f1");
-    assertThat(exists("there/inner", ReadOptions.DEFAULT)).isFalse();
-    isKnown(with(BEFORE, "born f1", "new d", "new/inner f1"));
+    assertThat(exists("there/inner", ReadOptions.DEFAULT)).isTrue();
+    isKnown(
+        with(
+            without(BEFORE, "there f1"),
+            "born f1",
+            "new d",
+            "new/inner f1",
+            "there d",
+            "there/inner f1"));
     inTheEndAllIsSeen();
   }
 
   @Test
-  void withoutAnIntervalADirectoryThatIsNewIsLoadedOnce() {
+  void atIntervalMinusOneADirectoryThatIsNewIsLoadedOnce() {
     assertThat(list(path + "/new", false, ReadOptions.DEFAULT)).containsExactly("new/inner f1");
     store.write(top + "new/second", 1);
     assertThat(list(path + "/new", false, ReadOptions.DEFAULT)).containsExactly("new/inner f1");
@@ -324,7 +325,7 @@ public abstract class AbstractSyncTriggersTest {
   }
 
   @Test
-  void withoutAnIntervalADirectoryThatWasSeenIsLoadedWhenItIsListed() {
+  void atIntervalMinusOneADirectoryThatWasSeenIsLoadedWhenItIsListed() {
     assertThat(list(path, false, AT_ONCE)).contains("new d");
     assertThat(list(path + "/new", false, ReadOptions.DEFAULT)).containsExactly("new/inner f1");
     assertThat(list(path + "/there", false, ReadOptions.DEFAULT)).containsExactly("there/inner f1");
@@ -429,23 +430,22 @@ public abstract class AbstractSyncTriggersTest {
   }
 
   @Test
-  void loadTypeAlwaysInAListSeesTheChildrenThatAreMissing() {
-    assertThat(list(path, false, ALWAYS)).isEqualTo(direct(expected(NEW_CHILDREN)));
-    isKnown(NEW_CHILDREN);
+  void loadTypeAlwaysInAListSeesTheChildren() {
+    assertThat(list(path, false, ALWAYS)).isEqualTo(direct(expected(CHILDREN)));
+    isKnown(CHILDREN);
     inTheEndAllIsSeen();
   }
 
   @Test
-  void loadTypeAlwaysInARecursiveListSeesAllThatIsMissing() {
-    assertThat(list(path, true, ALWAYS)).isEqualTo(expected(NEW_BELOW));
-    isKnown(NEW_BELOW);
-    inTheEndAllIsSeen();
+  void loadTypeAlwaysInARecursiveListSeesAll() {
+    assertThat(list(path, true, ALWAYS)).isEqualTo(expected(NOW));
+    isKnown(NOW);
   }
 
   @Test
-  void loadMetadataSeesTheChildrenThatAreMissing() {
+  void loadMetadataSeesTheChildren() {
     load(false, false);
-    isKnown(NEW_CHILDREN);
+    isKnown(CHILDREN);
     inTheEndAllIsSeen();
   }
 
@@ -457,10 +457,9 @@ public abstract class AbstractSyncTriggersTest {
   }
 
   @Test
-  void loadMetadataOfASubtreeSeesAllThatIsMissing() {
+  void loadMetadataOfASubtreeSeesAll() {
     load(true, false);
-    isKnown(NEW_BELOW);
-    inTheEndAllIsSeen();
+    isKnown(NOW);
   }
 
   @Test
@@ -683,7 +682,7 @@ public abstract class AbstractSyncTriggersTest {
   }
 
   @Test
-  void withoutAnIntervalChangesLookForWhatIsNotKnown() {
+  void atIntervalMinusOneChangesLookForWhatIsNotKnown() {
     changesMeetTheStore();
     isKnown(with(BEFORE, "born f1"));
     inTheEndAllIsSeen();
@@ -726,7 +725,7 @@ public abstract class AbstractSyncTriggersTest {
   }
 
   @Test
-  void withoutAnIntervalACountSeesNothing() {
+  void atIntervalMinusOneACountSeesNothing() {
     counts(ReadOptions.DEFAULT, 9, 4, 9);
     isKnown(BEFORE);
     inTheEndAllIsSeen();
@@ -753,10 +752,9 @@ public abstract class AbstractSyncTriggersTest {
   }
 
   @Test
-  void loadTypeAlwaysInACountSeesAllThatIsMissing() {
-    counts(ALWAYS, 12, 5, 12);
-    isKnown(NEW_BELOW);
-    inTheEndAllIsSeen();
+  void loadTypeAlwaysInACountSeesAll() {
+    counts(ALWAYS, 10, 4, 19);
+    isKnown(NOW);
   }
 
   @Test

@@ -70,6 +70,7 @@ class AclUpgradeTest {
     }
     master =
         TestMaster.in(directory, new UnderFileSystems(List.of(new HdfsInMemory())))
+            .caching()
             .withInMemoryJournal()
             .withFormatLevel(FormatVersion.ACLS - 1)
             .start();

@@ -215,6 +215,7 @@ class DiffTest {
 
   @Test
   void aStatusSaysWhenItWasCompared() {
+    sync.expireMarks();
     assertThat(sync.stat("/m/a").getSyncedMillis()).isZero();
     long before = System.currentTimeMillis();
     sync.load("/m", SyncFixture.ALL_AGAIN);

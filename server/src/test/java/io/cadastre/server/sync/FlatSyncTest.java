@@ -191,8 +191,8 @@ class FlatSyncTest {
     LoadMetadataProgress progress = sync.load("/m", ALL_AGAIN);
     assertThat(progress.getFailed()).isEqualTo(1);
     assertThat(progress.getDeleted()).isZero();
-    assertThat(sync.exists("/m/" + name("a", 3))).isTrue();
-    assertThat(sync.exists("/m/" + name("b", 99))).isTrue();
+    assertThat(sync.isKnown("/m/" + name("a", 3))).isTrue();
+    assertThat(sync.isKnown("/m/" + name("b", 99))).isTrue();
     sync.store.faults().clear();
     LoadMetadataProgress again = sync.load("/m", ALL_AGAIN);
     assertThat(again.getDeleted()).isEqualTo(2);

@@ -140,6 +140,7 @@ class IncompleteIsKeptTest {
   @Test
   void belowAnObjectOfABucket() {
     start(true);
+    sync.expireMarks();
     sync.store.write("d", 1);
     assertThat(sync.load("/m", ALL_AGAIN).getReplaced()).isZero();
     everythingIsThere();

@@ -318,7 +318,8 @@ class InvalidationsTest {
     Freshness journaled =
         new Freshness(rules, new Marks(resolver.facts(), null, Failpoints.NONE), null);
     try (AppliedView view = sync.master.view()) {
-      Query query = new Query(target, depth, SyncOptions.getDefaultInstance());
+      Query query =
+          new Query(target, depth, SyncOptions.newBuilder().setIntervalMillis(-1).build());
       return !journaled.check(view, query, view.clusterMillis()).isFresh();
     }
   }

@@ -60,7 +60,7 @@ class KnownIsKeptTest {
   }
 
   private void nothingIsDeleted() {
-    assertThat(sync.client.count("/m").value().getFiles()).isEqualTo(FILES + 2);
+    assertThat(sync.knownFiles("/m")).isEqualTo(FILES + 2);
   }
 
   /** Every way to look at the store: each fails or says stale, and deletes nothing. */
@@ -218,6 +218,7 @@ class KnownIsKeptTest {
 
   @Test
   void aListingThatFailsHalfWayDeletesNothing() {
+    sync.expireMarks();
     sync.store.remove("big/f00000");
     sync.store.remove("small/x");
     sync.store.faults().on(StoreOperation.PAGE).at("big").page(1).fail(Kind.UNAVAILABLE);
@@ -238,6 +239,7 @@ class KnownIsKeptTest {
   void aDirectoryThatVanishedAndThenCannotBeLookedUpIsUnknown() {
     sync.store.mkdirs("gone");
     sync.load("/m", ALL);
+    sync.expireMarks();
     sync.store.remove("small/x");
     // Listed with its parent, gone when it is listed itself, and then the store does not answer.
     sync.store.faults().on(StoreOperation.LIST).at("gone").fail(Kind.ABSENT);

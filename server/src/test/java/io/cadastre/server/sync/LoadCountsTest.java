@@ -1,7 +1,6 @@
 package io.cadastre.server.sync;
 
 import static io.cadastre.server.sync.SyncFixture.ALL;
-import static io.cadastre.server.sync.SyncFixture.ALL_AGAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.core.api.proto.LoadMetadataProgress;
@@ -18,7 +17,7 @@ class LoadCountsTest {
   }
 
   @Test
-  void whatWasNotComparedIsNotCalledUnchanged(@TempDir Path directory) {
+  void theCountsOfALoadAddUp(@TempDir Path directory) {
     try (SyncFixture sync = new SyncFixture(directory)) {
       for (int i = 0; i < 5; i++) {
         sync.store.write("d/f" + i, 1);
@@ -30,14 +29,10 @@ class LoadCountsTest {
       sync.store.write("d/f1", 9);
       LoadMetadataProgress again = sync.load("/m", ALL);
       addsUp(again);
-      assertThat(again.getNotCompared()).isEqualTo(7);
+      assertThat(again.getUpdated()).isEqualTo(1);
       Shell shell = new Shell(directory, sync.master.address());
-      assertThat(shell.run("fs", "load-metadata", "/m/d").succeeds().out())
-          .contains("unchanged 0, already loaded and not compared 6 (use -F to compare them)");
-      LoadMetadataProgress compared = sync.load("/m", ALL_AGAIN);
-      addsUp(compared);
-      assertThat(compared.getUpdated()).isEqualTo(1);
-      assertThat(compared.getNotCompared()).isZero();
+      assertThat(shell.run("fs", "load-metadata", "-F", "/m/d").succeeds().out())
+          .contains("unchanged 6, skipped 0");
     }
   }
 }

@@ -39,6 +39,7 @@ class MountsBelowTest {
   void start(@TempDir Path directory) {
     master =
         TestMaster.in(directory)
+            .caching()
             .withInMemoryJournal()
             .with("cadastre.master.ufs.deadline", "500ms")
             .start();

@@ -303,7 +303,7 @@ class ParallelSyncTest {
       LoadMetadataProgress progress = sync.load("/m", ALL_AGAIN);
       assertThat(progress.getFailed()).isEqualTo(1);
       assertThat(progress.getDeleted()).isEqualTo(7);
-      assertThat(sync.exists("/m/d3/f2")).isTrue();
+      assertThat(sync.isKnown("/m/d3/f2")).isTrue();
       assertThat(sync.exists("/m/d4/f2")).isFalse();
     }
   }

@@ -1,5 +1,7 @@
 package io.cadastre.server.sync;
 
+import static org.awaitility.Awaitility.await;
+
 import io.cadastre.client.ListOptions;
 import io.cadastre.client.ListStream;
 import io.cadastre.client.LoadOptions;
@@ -9,6 +11,11 @@ import io.cadastre.client.ReadOptions;
 import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.api.proto.LoadMetadataProgress;
 import io.cadastre.core.api.proto.LoadType;
+import io.cadastre.core.inode.proto.InodeKind;
+import io.cadastre.journal.record.Records;
+import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.journal.record.proto.PutSyncMark.Depth;
+import io.cadastre.server.sync.freshness.Marks;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.testing.MemoryStore;
@@ -23,6 +30,8 @@ public final class SyncFixture implements AutoCloseable {
   public static final LoadOptions ALL = LoadOptions.DEFAULT.withRecursive(true);
   public static final LoadOptions ALL_AGAIN = ALL.withForce(true);
   static final ReadOptions AT_ONCE = ReadOptions.DEFAULT.withSyncIntervalMillis(0);
+
+  private static final ReadOptions KNOWN = ReadOptions.DEFAULT.withLoadType(LoadType.NEVER);
 
   private final String name = "sync-" + UUID.randomUUID();
   public final MemoryStore store = MemoryStore.named(name);
@@ -56,6 +65,30 @@ public final class SyncFixture implements AutoCloseable {
         path, options, progress -> differences.addAll(progress.getDifferencesList()));
   }
 
+  /** Makes the listings of /m and below too old for every positive interval. */
+  void expireMarks() {
+    await().until(() -> master.marksWaiting() == 0);
+    List<FileStatus> entries = new ArrayList<>(List.of(client.getStatus("/m", KNOWN).value()));
+    try (ListStream pages =
+        client.list("/m", ListOptions.DEFAULT.withRecursive(true).withRead(KNOWN))) {
+      pages.forEachRemaining(page -> entries.addAll(page.entries()));
+    }
+    long index = master.stateIndex();
+    List<JournalRecord> marks = new ArrayList<>();
+    marks.add(Records.mark(Depth.ALL, entries.get(0).getId(), Marks.OLDEST_MILLIS, index));
+    entries.stream()
+        .filter(entry -> entry.getKind() == InodeKind.DIRECTORY)
+        .forEach(
+            entry ->
+                marks.add(Records.mark(Depth.CHILDREN, entry.getId(), Marks.OLDEST_MILLIS, index)));
+    master.journal(marks);
+  }
+
+  /** The number of loaded files at and below a path. */
+  public long knownFiles(String path) {
+    return client.count(path, KNOWN).value().getFiles();
+  }
+
   FileStatus stat(String path) {
     return client.getStatus(path).value();
   }
@@ -66,7 +99,7 @@ public final class SyncFixture implements AutoCloseable {
 
   /** Unlike {@link #exists}, it does not load the path. */
   boolean isKnown(String path) {
-    return client.exists(path, ReadOptions.DEFAULT.withLoadType(LoadType.NEVER)).value();
+    return client.exists(path, KNOWN).value();
   }
 
   /** Names in a directory, as known. */

@@ -51,6 +51,7 @@ class SyncMarksTest {
     sync.master.withHttp();
     sync.start(MountOptions.DEFAULT.withWritable(true));
     sync.load("/m", ALL);
+    sync.expireMarks();
   }
 
   @AfterEach

@@ -120,7 +120,7 @@ class SyncOnAccessTest {
   }
 
   @Test
-  void loadTypesLoadWhatIsMissingAndTouchNothingElse() {
+  void loadTypesDecideWhatIsSynced() {
     sync.start();
     ReadOptions never = ReadOptions.DEFAULT.withLoadType(LoadType.NEVER);
     ReadOptions always = ReadOptions.DEFAULT.withLoadType(LoadType.ALWAYS);
@@ -132,8 +132,8 @@ class SyncOnAccessTest {
     sync.store.write("d/a", 100);
     sync.store.write("d/c", 1);
     sync.store.remove("d/b");
-    assertThat(sync.names("/m/d", always)).containsExactly("a", "b", "c", "s");
-    assertThat(sync.stat("/m/d/a").getSize()).isEqualTo(1);
+    assertThat(sync.names("/m/d", always)).containsExactly("a", "c", "s");
+    assertThat(sync.stat("/m/d/a").getSize()).isEqualTo(100);
   }
 
   @Test
@@ -196,7 +196,7 @@ class SyncOnAccessTest {
   }
 
   @Test
-  void loadMetadataWithAndWithoutSubtreeAndForceAndDryRun() {
+  void loadMetadataWithAndWithoutSubtreeAndDryRun() {
     sync.start();
     LoadMetadataProgress dry = sync.load("/m", ALL.withDryRun(true));
     assertThat(dry.getCreated()).isEqualTo(5);
@@ -214,13 +214,10 @@ class SyncOnAccessTest {
 
     sync.store.remove("d/b");
     sync.store.write("d/s/deep", 30);
-    sync.load("/m", ALL);
-    assertThat(sync.exists("/m/d/b")).isTrue();
-    assertThat(sync.load("/m", ALL_AGAIN.withDryRun(true)).getDeleted()).isEqualTo(1);
+    assertThat(sync.load("/m", ALL.withDryRun(true)).getDeleted()).isEqualTo(1);
     assertThat(sync.differences).contains("delete /m/d/b", "update /m/d/s/deep");
     assertThat(sync.exists("/m/d/b")).isTrue();
-    LoadMetadataProgress forced = sync.load("/m", ALL_AGAIN);
-    assertThat(forced.getDeleted()).isEqualTo(1);
+    assertThat(sync.load("/m", ALL).getDeleted()).isEqualTo(1);
     assertThat(sync.exists("/m/d/b")).isFalse();
     assertThat(sync.stat("/m/d/s/deep").getSize()).isEqualTo(30);
   }

@@ -168,7 +168,7 @@ class SyncTasksTest {
     LoadTask stopped = ended(running);
     assertThat(stopped.getState()).isEqualTo("CANCELLED");
     assertThat(stopped.getProgress().getDeleted()).isZero();
-    assertThat(sync.exists("/m/a/file")).isTrue();
+    assertThat(sync.isKnown("/m/a/file")).isTrue();
   }
 
   @Test

@@ -233,6 +233,8 @@ class ClusterTopTest {
         .contains("\"changed\":false");
     loading.release();
 
+    // Otherwise the delete would wait in its sync, and not in its own comparison.
+    client.setPolicy("/m/tree", Map.of("cadastre.user.file.metadata.sync.interval", "-1"));
     Gate checking = pauseListing("tree/a");
     CompletableFuture<Said> delete = inBackground("fs", "rm", "-R", "--yes", "/m/tree");
     assertThat(cancel("admin", running("delete", "/m/tree").getId()))

@@ -111,7 +111,7 @@ final class SyncRoutes {
                 optional(
                     "force",
                     Field.Type.FLAG,
-                    "Also compares entries that are already loaded, and applies deletions."),
+                    "Has no effect: every load also updates and deletes entries."),
                 optional(
                     "overrideGuard",
                     Field.Type.FLAG,
@@ -120,7 +120,7 @@ final class SyncRoutes {
         .returns(SyncSchemas.LOAD_STARTED)
         .example(
             """
-                {"path":"/data","recursive":true,"force":true}
+                {"path":"/data","recursive":true}
                 """,
             """
                 {"path":"/data","taskId":7,"repeated":false,"stateIndex":1043}

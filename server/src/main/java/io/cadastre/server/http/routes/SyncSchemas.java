@@ -41,7 +41,10 @@ final class SyncSchemas {
           .has("state", STRING, "WAITING, RUNNING, DONE, FAILED, CANCELLED or GUARDED.")
           .has("path", STRING, "The path that is loaded.")
           .has("recursive", BOOLEAN, "As in the request.")
-          .has("force", BOOLEAN, "As in the request.")
+          .has(
+              "force",
+              BOOLEAN,
+              "Whether the load also updates and deletes entries, as every new one does.")
           .has("overrideGuard", BOOLEAN, "As in the request.")
           .nullable("user", STRING, "The user who started it, if any.")
           .time("asked", "When it was requested.")
@@ -69,8 +72,7 @@ final class SyncSchemas {
           .has(
               "notCompared",
               INTEGER,
-              "Those of the unchanged entries that were not compared, because only missing"
-                  + " ones were to be loaded.")
+              "The entries that a restore has added without a check of the store.")
           .has("skipped", INTEGER, "Entries that were skipped because they changed concurrently.")
           .has("failed", INTEGER, "Paths that could not be compared.")
           .has("storeListings", INTEGER, "Listing requests to the store.")

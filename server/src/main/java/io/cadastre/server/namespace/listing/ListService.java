@@ -19,6 +19,7 @@ import io.cadastre.server.access.Permissions;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.admission.Permit;
 import io.cadastre.server.balance.ServedReads;
+import io.cadastre.server.mount.MountFreshness;
 import io.cadastre.server.sync.freshness.Window;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -41,6 +42,7 @@ public final class ListService {
   private final Supplier<AppliedView> newest;
   private final int pageEntries;
   private final ServedReads counted;
+  private final MountFreshness choices;
 
   /**
    * @param newest takes a view of this master's newest state
@@ -51,7 +53,9 @@ public final class ListService {
       ListViews views,
       Supplier<AppliedView> newest,
       ServedReads counted,
+      MountFreshness choices,
       int pageEntries) {
+    this.choices = choices;
     this.counted = counted;
     this.newest = newest;
     this.node = node;
@@ -92,7 +96,10 @@ public final class ListService {
       ShortList request, Resolution resolution, Caller caller, AppliedView view, ServedAt served) {
     try (Listing listing =
         open(
-            ListRequest.newBuilder().setBlockVersion(request.getBlockVersion()).build(),
+            ListRequest.newBuilder()
+                .setBlockVersion(request.getBlockVersion())
+                .setSync(request.getSync())
+                .build(),
             caller,
             resolution.path(),
             resolution,
@@ -227,6 +234,7 @@ public final class ListService {
             new ReadableTotals(lease.view(), caller),
             new CurrentAccess(newest, resolver, caller),
             counted,
+            shown -> choices.choice(lease.view(), shown, request.getSync()).isExact(),
             path,
             token.getAfter().isEmpty() && request.getNamePrefix().isEmpty()),
         request,

@@ -26,6 +26,7 @@ import java.io.ByteArrayOutputStream;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 
 /**
  * One listing: pages of one view, in key order. Used by one thread at a time; close it, which gives
@@ -51,6 +52,14 @@ public final class Listing implements AutoCloseable {
   private final long limit;
   private final boolean anyMounts;
   private final boolean withTotals;
+
+  /** Whether the sync has covered only the listed directory, and not its subdirectories. */
+  private final boolean shallow;
+
+  /** Whether some subdirectories may have other sync settings than the listed one. */
+  private final boolean mixed;
+
+  private final boolean exact;
   private boolean started;
   private boolean complete;
   private boolean exhausted;
@@ -100,6 +109,7 @@ public final class Listing implements AutoCloseable {
    *
    * @param row of the directory or file itself
    * @param walks starts a walk over the entries, given the directories that it may skip
+   * @param isExact whether the request's interval for a path is 0
    * @param path of the directory or file
    * @param fromStart whether the listing begins with the first entry
    */
@@ -109,6 +119,7 @@ public final class Listing implements AutoCloseable {
       ReadableTotals totals,
       CurrentAccess access,
       ServedReads counted,
+      Predicate<NamespacePath> isExact,
       NamespacePath path,
       boolean fromStart) {}
 
@@ -138,6 +149,9 @@ public final class Listing implements AutoCloseable {
     this.sent = token.getSent();
     MountTable mounts = lease.view().mounts();
     this.anyMounts = mounts.holdsMountBelow(path);
+    this.shallow = !request.getRecursive() && !withTotals;
+    this.mixed = shallow && (anyMounts || lease.view().policies().hasAnyBelow(path));
+    this.exact = shallow && isExact(path);
   }
 
   /**
@@ -276,10 +290,17 @@ public final class Listing implements AutoCloseable {
     return entries;
   }
 
-  /** A directory that may be a mount point or have totals gets a slice of its own. */
+  private boolean isExact(NamespacePath directory) {
+    return view().mounts().resolve(directory).isPresent() && listed.isExact().test(directory);
+  }
+
+  /**
+   * A directory that may be a mount point, or have totals or a policy, gets a slice of its own. An
+   * exact read must not show a child count that it has not compared.
+   */
   private BlockSlice withExtras(String directory, BlockSlice all) {
-    if (!anyMounts && !withTotals) {
-      return all;
+    if (!anyMounts && !withTotals && !mixed) {
+      return exact ? all.withoutChildCounts() : all;
     }
     BlockSlice slice = all.upToDirectory();
     EntryBlock block = slice.block();
@@ -288,9 +309,10 @@ public final class Listing implements AutoCloseable {
       return slice;
     }
     FileStatus.Builder extras = FileStatus.newBuilder();
-    if (anyMounts) {
+    if (anyMounts || mixed) {
       NamespacePath entry = NamespacePath.of(directory + block.names().get(slice.from()));
       extras.setMountPoint(view().mounts().isMountPoint(entry));
+      slice = shallow && isExact(entry) ? slice.withoutChildCounts() : slice;
     }
     if (withTotals) {
       InodeBody body = style.body().toBuilder().setId(block.get(Column.ID, slice.from())).build();

@@ -11,7 +11,6 @@ import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.PutTask;
 import io.cadastre.server.access.Permissions;
 import io.cadastre.server.lock.LockRequest;
-import io.cadastre.server.sync.freshness.Marks;
 import io.cadastre.server.sync.task.TaskRows;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.Plan;
@@ -29,10 +28,6 @@ public final class StartLoadOperation implements Operation {
   public StartLoadOperation(StartLoad request) {
     this.request = request;
     this.path = NamespacePath.of(request.getPath());
-    if (request.getOverrideGuard() && !request.getForce()) {
-      throw MetadataException.invalid(
-          "override_guard", "requires force, because only a forced load applies deletions");
-    }
   }
 
   @Override
@@ -50,7 +45,8 @@ public final class StartLoadOperation implements Operation {
     if (request.getOverrideGuard()) {
       Permissions.checkSuperuser(context.caller(), "override the mass-delete guard");
     }
-    boolean force = Marks.impliesForce(context.view(), context.resolve(path)) || request.getForce();
+    // Checks the caller's access to the path.
+    context.resolve(path);
     MountTable mounts = context.view().mounts();
     boolean mountsBelow = request.getRecursive() && mounts.holdsMountBelow(path);
     if (mounts.resolve(path).isEmpty() && !mountsBelow) {
@@ -62,7 +58,7 @@ public final class StartLoadOperation implements Operation {
             .setTaskId(id)
             .setPath(path.toString())
             .setRecursive(request.getRecursive())
-            .setForce(force)
+            .setForce(true)
             .setOverrideGuard(request.getOverrideGuard())
             .setUser(context.caller().user())
             .setStartMillis(context.nowMillis())

@@ -85,6 +85,9 @@ public final class SyncRun {
       this.ledger = new Ledger(context, target, view);
     }
     context.run().listsAll = isRecursive() && demand == Demand.EVERYTHING;
+    if (isRecursive()) {
+      context.run().comparesAllSince = demand.comparesAllSince(context.run().beginIndex());
+    }
     this.queue = new WorkQueue(context, this::maxOpen);
     this.window = new WindowListing(context, ledger, target, window, queue);
     this.planner = new Planner(context, ledger, target, demand, isRecursive(), this.window, queue);

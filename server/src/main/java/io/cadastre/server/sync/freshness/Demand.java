@@ -5,6 +5,7 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.access.Resolution;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Tells a run which directories it must compare. Thread-safe. */
 public interface Demand {
@@ -12,6 +13,16 @@ public interface Demand {
   Demand EVERYTHING = (view, directory) -> Need.LISTING;
 
   Need of(AppliedView view, Resolution directory);
+
+  /**
+   * The state index after which every directory will have been listed, once the run has ended.
+   * Empty if the run relies on older listings.
+   *
+   * @param beginIndex of the run
+   */
+  default OptionalLong comparesAllSince(long beginIndex) {
+    return this == EVERYTHING ? OptionalLong.of(beginIndex) : OptionalLong.empty();
+  }
 
   /** Whether the load type of this directory, or of one below it, may forbid loading it. */
   default boolean leavesUnloaded(NamespacePath directory) {

@@ -19,8 +19,8 @@ import io.cadastre.server.sync.freshness.Verdict.PathState;
 import io.cadastre.server.sync.freshness.Verdict.Reason;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -45,16 +45,16 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
   }
 
   public Verdict check(AppliedView view, Query query, long nowMillis) {
-    return check(view, query, nowMillis, Map.of());
+    return check(view, query, nowMillis, Set.of());
   }
 
   /**
    * Checks a read's own path, and the mounts, policies and uploads that it shows.
    *
    * @param nowMillis the cluster time at which the call began
-   * @param synced the scopes that this call has synced, and whether that was more than a load
+   * @param synced the scopes that this call has synced
    */
-  public Verdict check(AppliedView view, Query query, long nowMillis, Map<Query, Boolean> synced) {
+  public Verdict check(AppliedView view, Query query, long nowMillis, Set<Query> synced) {
     Query top =
         query.uploads()
             ? query
@@ -76,6 +76,10 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
         parts.add(checkScope(view, below, nowMillis, synced));
       }
     }
+    for (Query holder : rules.mountHolders(view, query)) {
+      Verdict status = checkScope(view, holder, nowMillis, synced);
+      parts.add(new Verdict(status.due(), true, "", null, List.of()));
+    }
     List<Query> inner = rules.partsInside(view, query, file -> isChecked(view, file, nowMillis));
     if (inner.isEmpty()) {
       return Verdict.of(parts);
@@ -86,7 +90,7 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
         part -> view.mounts().resolve(part.path()).map(MountResolution::mount).equals(mount);
     Verdict inside = checkAll(view, inner, nowMillis, synced);
     long dueOnOwnMount = inside.due().stream().map(Due::query).filter(onOwnMount).count();
-    if (synced.containsKey(whole)
+    if (synced.contains(whole)
         || inner.contains(whole)
         || isListingCheaper(view, query, dueOnOwnMount)) {
       parts.set(0, checkScope(view, whole, nowMillis, synced));
@@ -119,13 +123,12 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
         || (absent != null && absentMillis(view, read, covering) + interval > now);
   }
 
-  private Verdict checkAll(
-      AppliedView view, List<Query> parts, long now, Map<Query, Boolean> synced) {
+  private Verdict checkAll(AppliedView view, List<Query> parts, long now, Set<Query> synced) {
     return Verdict.of(
         parts.stream()
             .map(
                 part ->
-                    isEnclosed(view, part, synced.keySet())
+                    isEnclosed(view, part, synced)
                         ? Verdict.FRESH
                         : checkScope(view, part, now, synced))
             .toList());
@@ -160,9 +163,9 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
   }
 
   /** Checks one path by its own settings. */
-  private Verdict checkScope(AppliedView view, Query query, long now, Map<Query, Boolean> synced) {
-    Boolean compared = synced.isEmpty() ? null : synced.get(query);
-    Read read = Boolean.TRUE.equals(compared) ? null : rules.read(view, query).orElse(null);
+  private Verdict checkScope(AppliedView view, Query query, long now, Set<Query> synced) {
+    boolean compared = !synced.isEmpty() && synced.contains(query);
+    Read read = compared ? null : rules.read(view, query).orElse(null);
     if (read == null) {
       return Verdict.FRESH;
     }
@@ -177,9 +180,6 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
         covering = listing;
         reason = null;
       }
-    }
-    if (compared != null && !isDueAfterLoad(read, covering, reason)) {
-      return Verdict.FRESH;
     }
     PathState state = new PathState(view.stateIndex(), read, covering);
     MountPoint mount = read.mount().mount();
@@ -199,16 +199,6 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
     return read.isDirectory()
         && view.hasTotals()
         && view.totals(read.target().id()).directories() == 0;
-  }
-
-  /** A load compares no known entry, but a rename may have brought in entries that are due. */
-  private static boolean isDueAfterLoad(Read read, Covering covering, Reason reason) {
-    // By finding a new _SUCCESS, or a new directory below an older mark.
-    boolean outdatesItself = read.depth() == SyncDepth.SELF || read.loadType() == LoadType.ALWAYS;
-    return reason != null
-        && reason != Reason.LOAD
-        && read.target() != null
-        && (!outdatesItself || covering.invalidated());
   }
 
   private Covering covering(AppliedView view, Read read, SyncDepth depth) {
@@ -243,15 +233,6 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
           // Without an interval, nothing shows that the parent's listing is recent enough.
           default -> read.exists() ? !known && !covering.exists() : read.interval() < 0;
         };
-    if (loads
-        && depth == SyncDepth.ALL
-        && rules.hasIntervalBelow(view, read.path(), read.options())) {
-      return Reason.EXPIRED;
-    }
-    // A load would keep the known file above the path, although the store may have a directory.
-    if (read.loadType() == LoadType.ALWAYS && read.target() == null) {
-      return Reason.EXPIRED;
-    }
     return loads ? Reason.LOAD : null;
   }
 
@@ -391,15 +372,23 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
   /**
    * What a load must compare that was requested at this state index and time. Both are needed,
    * because a mark has the index at which it was found valid, which can be later than its
-   * comparison. For a load that is not forced, the mark of a load is enough.
+   * comparison.
    */
-  public Demand demandSince(NamespacePath mountPoint, long index, long millis, boolean force) {
+  public Demand demandSince(NamespacePath mountPoint, long index, long millis) {
     Predicate<Covering> recent =
         mark ->
-            mark.uncovered() == Invalid.NOTHING
-                && mark.index() >= index
-                && (mark.millis() >= millis || (!force && mark.millis() == Marks.LOADED_MILLIS));
-    return (view, directory) -> marks.need(view, directory, mountPoint, false, recent);
+            mark.uncovered() == Invalid.NOTHING && mark.index() >= index && mark.millis() >= millis;
+    return new Demand() {
+      @Override
+      public Need of(AppliedView view, Resolution directory) {
+        return marks.need(view, directory, mountPoint, false, recent);
+      }
+
+      @Override
+      public OptionalLong comparesAllSince(long beginIndex) {
+        return OptionalLong.of(index);
+      }
+    };
   }
 
   /**

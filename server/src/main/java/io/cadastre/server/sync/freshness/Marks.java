@@ -18,6 +18,7 @@ import io.cadastre.server.transaction.Failpoints;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -40,7 +41,7 @@ import java.util.stream.Stream;
  * DirectoryFacts}.
  */
 public final class Marks {
-  /** The time of a mark that only says that something was loaded. No interval accepts it. */
+  /** The time of a stored mark whose run compared no known entry. No interval accepts it. */
   public static final long LOADED_MILLIS = SyncRow.LOADED_MILLIS;
 
   /** The time of a comparison that relies on something that was only loaded. */
@@ -502,6 +503,15 @@ public final class Marks {
     return freshest(found.marks, found.all).comparedMillis();
   }
 
+  /** The newest evidence in or below a directory, if it is newer than the directory's ALL mark. */
+  public OptionalLong evidenceSinceSubtreeMark(AppliedView view, long directoryId) {
+    SyncRow row = SyncRow.of(view, directoryId);
+    long newest = row.evidence().belowIndex();
+    return row.allIndex() > 0 && newest > row.allIndex()
+        ? OptionalLong.of(newest)
+        : OptionalLong.empty();
+  }
+
   /** Whether an entry may have left a directory since its last journaled listing. */
   public boolean hasRemovalSinceListing(AppliedView view, long directoryId) {
     return facts.state(view, directoryId).removalIndex()
@@ -560,19 +570,6 @@ public final class Marks {
   /** Whether all entries of a directory were invalidated after its last listing. */
   static boolean areAllEntriesInvalid(DirectoryState state) {
     return Overrides.ofEntries(state) > state.childrenIndex();
-  }
-
-  /**
-   * Whether a load of this path must be forced although the caller has not asked for that: it is an
-   * empty, invalid directory, such as a new mount with events. Only a forced load clears the
-   * invalidation, so the store would be listed twice. There is no entry that forcing could change.
-   */
-  public static boolean impliesForce(AppliedView view, Resolution top) {
-    if (!top.isDirectory() || InodeRow.childCount(top.row()) > 0) {
-      return false;
-    }
-    DirectoryState state = DirectoryState.read(view, top.id());
-    return Overrides.ofSubtree(state).invalidated() > state.allIndex();
   }
 
   /** Collects what the path and its ancestors record, but nothing from inside the path. */

@@ -20,9 +20,11 @@ import io.cadastre.server.mount.MountFreshness;
 import io.cadastre.server.mount.StaleMounts;
 import io.cadastre.server.sync.table.TableRule;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -149,6 +151,33 @@ public final class SyncRules {
     return parts;
   }
 
+  /**
+   * The mount points that a listing shows but does not enter, and the directories above mount
+   * points. No listing of a parent updates their permissions, so each needs a lookup. One failing
+   * store must not fail the listing of all others, so these queries allow a stale result.
+   */
+  Set<Query> mountHolders(AppliedView view, Query query) {
+    NamespacePath top = query.path();
+    if (!view.mounts().holdsMountBelow(top)) {
+      return Set.of();
+    }
+    SyncOptions options = query.options().toBuilder().setAllowStale(true).build();
+    Set<Query> holders = new LinkedHashSet<>();
+    for (MountPoint mount : view.mounts().mountsBelow(top)) {
+      int deepest = query.depth() == SyncDepth.ALL ? mount.path().depth() - 1 : top.depth() + 1;
+      for (int depth = top.depth() + 1; depth <= deepest; depth++) {
+        NamespacePath shown = mount.path().ancestor(depth);
+        boolean isEntered = query.depth() == SyncDepth.ALL && view.mounts().isMountPoint(shown);
+        if (!isEntered
+            && query.window().includes(shown.name())
+            && view.mounts().resolve(shown).filter(on -> !on.mount().isBucket()).isPresent()) {
+          holders.add(new Query(shown, SyncDepth.SELF, options));
+        }
+      }
+    }
+    return holders;
+  }
+
   /** Whether a path can be due while a mark on its parent is fresh. */
   private boolean isStricter(AppliedView view, NamespacePath path, SyncOptions options) {
     long own = interval(view, path, options);
@@ -195,10 +224,11 @@ public final class SyncRules {
     return loadType(view, path, options) == LoadType.NEVER && interval(view, path, options) < 0;
   }
 
-  /** Whether a policy below a path limits the age of its directories. */
-  boolean hasIntervalBelow(AppliedView view, NamespacePath path, SyncOptions options) {
-    return policiesBelow(view, path, options)
-        .anyMatch(below -> interval(view, below, options) >= 0);
+  /** Whether a path and all policies below it are exact. */
+  public boolean isAllExact(AppliedView view, NamespacePath path) {
+    return choices.choice(view, path).isExact()
+        && view.policies().under(path).keySet().stream()
+            .allMatch(below -> choices.choice(view, below).isExact());
   }
 
   /** Whether a subtree's mark can be older than its interval although nothing in it is due. */

@@ -25,17 +25,12 @@ public record Verdict(
     /** By an invalidation, or by evidence. */
     OVERRIDDEN,
     EXPIRED,
-    /** The load type asks for the missing entries. Known ones need no comparison. */
+    /** The load type asks for the missing entries. */
     LOAD
   }
 
   /** One scope that is due: the path of the read, or a mount, policy or upload below it. */
-  public record Due(Query query, Read read, Reason reason) {
-    /** Whether known entries must be compared too. */
-    public boolean refresh() {
-      return reason != Reason.LOAD;
-    }
-  }
+  public record Due(Query query, Read read, Reason reason) {}
 
   /** What the check found at a path. A read reuses it in a view with the same state index. */
   public record PathState(long stateIndex, Read read, Marks.Covering covering) {

@@ -13,6 +13,7 @@ import io.cadastre.server.effects.KeyLeases;
 import io.cadastre.server.effects.SkippedEntries;
 import io.cadastre.server.sync.compare.SyncDecision;
 import io.cadastre.server.sync.freshness.Demand;
+import io.cadastre.server.sync.freshness.Marks;
 import io.cadastre.server.sync.run.Count;
 import io.cadastre.server.sync.run.RunState;
 import io.cadastre.server.sync.run.SyncContext;
@@ -87,7 +88,7 @@ public final class Ledger implements AutoCloseable {
     this.memory = context.settings().runMemory().openFair();
     this.maxIds = Math.min(MAX_IDS, context.settings().deletesInMemory() / 2);
     this.deletes = new DeleteCollector(context, target);
-    this.unfinished = new UnfinishedListings(context);
+    this.unfinished = new UnfinishedListings(context, target);
     this.recordsSkipped = SkippedEntries.areRecorded(view);
     this.marksKeys = KeyLeases.areChangesRecorded(view, target.mount());
   }
@@ -280,7 +281,7 @@ public final class Ledger implements AutoCloseable {
       dropKept();
       // With a guard override, the run may skip fresh parts.
       boolean complete = oldestSkipped.get() == Long.MAX_VALUE || context.how().overrideGuard();
-      deletes.finish(writer, recursive && target.isRoot() && context.mode().compares() && complete);
+      deletes.finish(writer, recursive && target.isRoot() && complete);
     }
     kept.clear();
     replaced.clear();
@@ -330,28 +331,22 @@ public final class Ledger implements AutoCloseable {
     }
   }
 
-  /** The mark of a load never replaces another. */
   private void mark(
       long directoryId, PutSyncMark.Depth depth, long millis, long index, long complete) {
+    long time = Math.max(millis, Marks.OLDEST_MILLIS);
     try (AppliedView view = context.leadership().view()) {
-      if (context.mode().compares() || !context.marks().has(view, directoryId, depth)) {
-        long time = context.mode().markMillis(millis);
-        context
-            .buffer()
-            .directory(
-                directoryId, depth, time, index, Invalidations.hasEvidence(view) ? complete : 0);
-      }
+      context
+          .buffer()
+          .directory(
+              directoryId, depth, time, index, Invalidations.hasEvidence(view) ? complete : 0);
     }
   }
 
-  /** Marks the run's own path, if the run has compared or created it. */
+  /** Marks the run's own path. */
   public void markSelf() {
     NamespacePath path = target.path();
     RunState run = context.run();
-    if (!context.mode().writes()
-        || path.isRoot()
-        || !context.progress().isClean()
-        || !(context.mode().compares() || context.progress().sum(Count.CREATED) > 0)) {
+    if (!context.mode().writes() || path.isRoot() || !context.progress().isClean()) {
       return;
     }
     try (AppliedView view = context.leadership().view()) {
@@ -391,7 +386,7 @@ public final class Ledger implements AutoCloseable {
 
   @Override
   public void close() {
-    unfinished.outdate(target.path(), dropsDeletes());
+    unfinished.outdate(dropsDeletes());
     memory.close();
     context.unsettled().releaseMemory();
     deletes.close();

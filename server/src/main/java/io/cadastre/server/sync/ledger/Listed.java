@@ -84,7 +84,7 @@ public final class Listed {
     setInexact();
   }
 
-  /** This run leaves a difference in place, or has not seen all keys. */
+  /** This run has not seen all keys. */
   public void setUnverified() {
     unverified = true;
   }

@@ -68,7 +68,7 @@ public final class ScanPosition {
           || position.getTopId() != topId
           || position.getBeginIndex() < view.timeRepairs().index()
           // Only a comparison that began after the guard tripped may clear it.
-          || (context.mode().compares() && top.mount().guardMillis() >= position.getBeginMillis())
+          || top.mount().guardMillis() >= position.getBeginMillis()
           || !PlaceCheck.isInPlace(context, view, top, topId, position.getBeginIndex())) {
         return Optional.empty();
       }

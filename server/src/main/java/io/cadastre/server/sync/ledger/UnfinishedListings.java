@@ -1,19 +1,19 @@
 package io.cadastre.server.sync.ledger;
 
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.EventRows;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.server.effects.EvidenceRule;
 import io.cadastre.server.sync.run.SyncContext;
-import io.cadastre.server.sync.run.SyncMode;
 import io.cadastre.server.sync.run.SyncTarget;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,7 +21,11 @@ import org.slf4j.LoggerFactory;
  * The listed directories that a run has begun to change, and has not compared to their end. Their
  * rows mix two states of the store, because a run writes its deletes last. So the run outdates the
  * marks from before its start with its first change, and a read then lists the directory itself. If
- * the run fails or stops there, it also outdates the marks of concurrent runs. Thread-safe.
+ * the run fails or stops there, it also outdates the marks of concurrent runs.
+ *
+ * <p>A leader that dies can record nothing, and a file that has moved between two directories would
+ * stay in both. So the first change of a run that compares a whole subtree outdates that subtree
+ * too. Thread-safe.
  */
 final class UnfinishedListings {
   private static final Logger LOG = LoggerFactory.getLogger(UnfinishedListings.class);
@@ -30,15 +34,18 @@ final class UnfinishedListings {
   private static final int MAX_DIRECTORIES = 1_000;
 
   private final SyncContext context;
+  private final SyncTarget top;
+  private final AtomicBoolean hasChanged = new AtomicBoolean();
   private final Set<Long> ids = ConcurrentHashMap.newKeySet();
   private volatile boolean overflowed;
 
-  UnfinishedListings(SyncContext context) {
+  UnfinishedListings(SyncContext context, SyncTarget top) {
     this.context = context;
+    this.top = top;
   }
 
   void changing(SyncTarget directory, long directoryId) {
-    if (context.mode() != SyncMode.COMPARE || ids.contains(directoryId)) {
+    if (!context.mode().writes() || ids.contains(directoryId)) {
       return;
     }
     boolean hasRoom = ids.size() < MAX_DIRECTORIES;
@@ -50,7 +57,12 @@ final class UnfinishedListings {
       if (hasRoom && hasEvents(view, directory) && !isOutdated(view, directory)) {
         context.run().outdatedListings.add(directoryId);
       }
-      evidence = EvidenceRule.outdatedListing(view, directoryId, context.run().beginIndex());
+      evidence =
+          new ArrayList<>(
+              EvidenceRule.outdatedListing(view, directoryId, context.run().beginIndex()));
+      if (!hasChanged.getAndSet(true)) {
+        evidence.addAll(outdatedSubtree(view));
+      }
     }
     if (!evidence.isEmpty()) {
       // The journal keeps the order, so no change is applied without this.
@@ -61,6 +73,24 @@ final class UnfinishedListings {
     } else {
       overflowed = true;
     }
+  }
+
+  /**
+   * Empty where nothing would stay stale: on an exact mount, and on one with events. Readers must
+   * not wait for a scheduled run, so {@code SyncSchedules} outdates its subtree after a failover.
+   */
+  private List<JournalRecord> outdatedSubtree(AppliedView view) {
+    OptionalLong since = context.run().comparesAllSince;
+    if (since.isEmpty()
+        || context.how().origin() == SyncContext.How.Origin.SCHEDULE
+        || hasEvents(view, top)
+        || context.freshness().rules().isAllExact(view, top.path())) {
+      return List.of();
+    }
+    return context
+        .directory(view, top.path())
+        .map(found -> EvidenceRule.outdatedSubtree(view, found.id(), since.getAsLong()))
+        .orElse(List.of());
   }
 
   private static boolean hasEvents(AppliedView view, SyncTarget directory) {
@@ -84,7 +114,7 @@ final class UnfinishedListings {
    *
    * @param failed whether the run has dropped its deletes
    */
-  void outdate(NamespacePath top, boolean failed) {
+  void outdate(boolean failed) {
     boolean all = overflowed && failed;
     if ((ids.isEmpty() && !all) || context.leadership().isClosed()) {
       return;
@@ -94,7 +124,7 @@ final class UnfinishedListings {
       try (AppliedView view = context.leadership().view()) {
         ids.forEach(id -> records.addAll(EvidenceRule.outdatedListing(view, id)));
         context
-            .directory(view, top)
+            .directory(view, top.path())
             .filter(found -> all)
             .ifPresent(
                 found ->
@@ -106,7 +136,8 @@ final class UnfinishedListings {
         context.leadership().appendBlocking(records).join();
       }
     } catch (CompletionException | MetadataException e) {
-      LOG.warn("Cannot record that a sync of {} has stopped halfway: {}", top, e.getMessage());
+      LOG.warn(
+          "Cannot record that a sync of {} has stopped halfway: {}", top.path(), e.getMessage());
     }
   }
 }

@@ -29,13 +29,11 @@ public final class SharedRuns {
       long mountId,
       NamespacePath path,
       SyncDepth depth,
-      boolean refresh,
       SyncOptions options,
       Window window,
       long maxEntries) {
-    public Key(
-        long mountId, NamespacePath path, SyncDepth depth, boolean refresh, SyncOptions options) {
-      this(mountId, path, depth, refresh, options, Window.WHOLE, Long.MAX_VALUE);
+    public Key(long mountId, NamespacePath path, SyncDepth depth, SyncOptions options) {
+      this(mountId, path, depth, options, Window.WHOLE, Long.MAX_VALUE);
     }
   }
 

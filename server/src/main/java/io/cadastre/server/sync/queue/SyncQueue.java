@@ -248,11 +248,7 @@ public final class SyncQueue {
       try (AppliedView view = leadership.view()) {
         return memory
             .freshness(leadership)
-            .demandSince(
-                request.mount().path(),
-                view.stateIndex(),
-                leadership.clock().millis(),
-                request.how().mode().compares());
+            .demandSince(request.mount().path(), view.stateIndex(), leadership.clock().millis());
       }
     }
 
@@ -287,7 +283,7 @@ public final class SyncQueue {
               term.buffer(),
               progress,
               settings,
-              request.how(store),
+              request.how(),
               NameStates.of(mount),
               pool,
               pools.listings(),

@@ -7,8 +7,6 @@ import io.cadastre.server.sync.freshness.Demand;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.freshness.Window;
 import io.cadastre.server.sync.run.SyncContext.How;
-import io.cadastre.server.sync.run.SyncMode;
-import io.cadastre.ufs.spi.UnderFileSystem;
 
 /**
  * What a read, a task, a schedule, an event or a read-ahead asks of the {@link SyncQueue}.
@@ -36,16 +34,5 @@ public record SyncRequest(
   public SyncRequest(
       MountPoint mount, NamespacePath path, SyncDepth depth, How how, Demand demand) {
     this(mount, path, depth, how, demand, SyncRun::run);
-  }
-
-  /**
-   * A read's ranges may pass through loaded directories. A load would add new entries to them but
-   * keep deleted ones, a state that the store never had. So such a run compares.
-   */
-  How how(UnderFileSystem store) {
-    boolean ranges = depth == SyncDepth.ALL && store.supportsFlatListing();
-    return ranges && how.onAccess() && demand != Demand.EVERYTHING
-        ? new How(how.origin(), SyncMode.COMPARE, false, how.deadlineNanos())
-        : how;
   }
 }

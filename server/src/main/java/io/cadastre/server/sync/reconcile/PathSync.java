@@ -1,6 +1,5 @@
 package io.cadastre.server.sync.reconcile;
 
-import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.StoreChanged;
@@ -17,9 +16,9 @@ import io.cadastre.server.sync.compare.SyncDecision;
 import io.cadastre.server.sync.freshness.AbsentPathCache;
 import io.cadastre.server.sync.freshness.StaleEntries;
 import io.cadastre.server.sync.ledger.Ledger;
+import io.cadastre.server.sync.run.Count;
 import io.cadastre.server.sync.run.Observation;
 import io.cadastre.server.sync.run.SyncContext;
-import io.cadastre.server.sync.run.SyncMode;
 import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.sync.write.Decisions;
 import io.cadastre.server.sync.write.Pending;
@@ -243,7 +242,6 @@ public record PathSync(SyncContext context, Ledger ledger, Decisions writer) {
     NameStates.Entry entry;
     boolean returns;
     boolean skips;
-    SyncMode mode;
     try (AppliedView view = context.leadership().view()) {
       NameStates.Directory names = context.namesIn(view, target.at(path.parent()), parentId);
       entry =
@@ -251,8 +249,6 @@ public record PathSync(SyncContext context, Ledger ledger, Decisions writer) {
               path.name(),
               lookup.orThrow().orElse(null),
               view.get(Family.CHILDREN, KeyLayout.child(parentId, path.name())));
-      mode =
-          source == Pending.Source.LISTING ? context.modeIn(view, parentId) : modeFor(view, entry);
       returns = entry.state() == NameState.ABSENT && names.returning(path.name()).isPresent();
       skips =
           (before.invalid() || before.leased())
@@ -289,35 +285,23 @@ public record PathSync(SyncContext context, Ledger ledger, Decisions writer) {
               before.resolution(),
               new AbsentPathCache.Check(before.millis(), before.index(), target.mount()));
     }
-    boolean compared = mode.decides(row);
     Optional<SyncDecision> decision =
-        compared
-            ? Decider.decide(
-                entry,
-                StoreRows.Holds.of(target.store()),
-                () -> context.isEnded(target.at(path.parent()), status))
-            : Optional.empty();
+        Decider.decide(
+            entry,
+            StoreRows.Holds.of(target.store()),
+            () -> context.isEnded(target.at(path.parent()), status));
     if (decision.isPresent()) {
       Pending.Source found =
           before.invalid() || before.leased() ? Pending.Source.EXPECTED_LOOKUP : source;
       writer.accept(
           new Pending(target.at(path.parent()), parentId, decision.get(), before.index(), found));
     } else if (row != null && status != null) {
-      context.progress().unchanged(mode);
+      context.progress().add(Count.UNCHANGED);
     }
     boolean removes = decision.filter(SyncDecision::removes).isPresent();
-    return before.invalid() && compared
+    return before.invalid()
         ? () -> ledger.markEntry(path, parentId, before.index(), removes)
         : () -> {};
-  }
-
-  /** A directory that the store lacks is never listed, so its lookup decides about its rows. */
-  private SyncMode modeFor(AppliedView view, NameStates.Entry entry) {
-    byte[] row = entry.row();
-    boolean hasRows = row != null && InodeRow.isDirectory(row) && InodeRow.childCount(row) > 0;
-    return hasRows && (entry.status() == null || !entry.status().isDirectory())
-        ? context.modeIn(view, InodeRow.id(row))
-        : context.mode();
   }
 
   /**
@@ -339,7 +323,7 @@ public record PathSync(SyncContext context, Ledger ledger, Decisions writer) {
     }
     new PermissionSync(context, target).update(lookup);
     // Count the root like any other directory, so that the totals add up.
-    context.progress().unchanged(context.mode());
+    context.progress().add(Count.UNCHANGED);
     return Outcome.DIRECTORY;
   }
 }

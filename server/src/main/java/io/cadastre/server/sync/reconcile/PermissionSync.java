@@ -59,8 +59,7 @@ public record PermissionSync(SyncContext context, SyncTarget target) {
    * @param seen the result of a lookup without the lock
    */
   void update(StoreLookup seen) throws InterruptedException {
-    if (!context.mode().compares()
-        || !context.mode().writes()
+    if (!context.mode().writes()
         || known().flatMap(directory -> changed(directory.body(), seen)).isEmpty()
         || context.skipsForLengthyChange(target.path())) {
       return;

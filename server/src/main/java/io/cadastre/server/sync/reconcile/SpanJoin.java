@@ -22,7 +22,6 @@ import io.cadastre.server.sync.ledger.Scan;
 import io.cadastre.server.sync.run.Count;
 import io.cadastre.server.sync.run.SpanDigests;
 import io.cadastre.server.sync.run.SyncContext;
-import io.cadastre.server.sync.run.SyncMode;
 import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.sync.source.Page;
 import io.cadastre.server.sync.source.Span;
@@ -68,7 +67,6 @@ final class SpanJoin {
   private final List<Child> children = new ArrayList<>();
   private MountTable mounts;
   private NameStates.Directory names;
-  private SyncMode mode;
   private int lookups;
   private long files;
   private boolean repeat;
@@ -114,7 +112,6 @@ final class SpanJoin {
         return;
       }
       names = context.namesIn(view, target, directory.id());
-      mode = directory.created() ? context.mode() : context.modeIn(view, directory.id());
       if (whole) {
         span.unreadable().forEach(this::unreadable);
         returnUnlisted(view);
@@ -159,10 +156,7 @@ final class SpanJoin {
           // No lookup can confirm that an excluded file is gone, so the page must prove it.
           boolean canSettle =
               !names.excludes(name)
-                  || (saved.getKind() == InodeKind.FILE
-                      && mode.compares()
-                      && !shown.isEmpty()
-                      && !span.isEdge(name));
+                  || (saved.getKind() == InodeKind.FILE && !shown.isEmpty() && !span.isEdge(name));
           if (inSpan && canSettle && !shown.contains(name)) {
             unlisted.add(name);
           }
@@ -198,7 +192,6 @@ final class SpanJoin {
   /** Null unless the comparison would only count equal entries. A dry run reads every row. */
   private SpanDigests.Digest digest(AppliedView view, List<UfsStatus> entries) {
     if (!whole
-        || !context.mode().compares()
         || !context.mode().writes()
         || !view.hasTotals()
         || mounts.holdsMountBelow(target.path())
@@ -228,7 +221,7 @@ final class SpanJoin {
       return;
     }
     boolean known = row != null && InodeRow.isDirectory(row);
-    if ((!whole && !known) || (status == null && !mode.decides(row))) {
+    if (!whole && !known) {
       return;
     }
     if (status == null && unreadable.contains(name)) {
@@ -352,10 +345,7 @@ final class SpanJoin {
     if (row != null && InodeRow.isDirectory(row)) {
       child.id = stays || (child.listed && !names.holdsMount(child.name)) ? InodeRow.id(row) : 0;
     } else {
-      child.created =
-          child.listed
-              && mode.decides(row)
-              && context.how().origin() != SyncContext.How.Origin.AUDIT;
+      child.created = child.listed && context.how().origin() != SyncContext.How.Origin.AUDIT;
     }
   }
 
@@ -366,17 +356,13 @@ final class SpanJoin {
    */
   private boolean decide(String name, UfsStatus status, byte[] row) throws InterruptedException {
     NameStates.Entry entry = names.entry(name, status, row);
-    boolean decides = mode.decides(row);
-    Optional<SyncDecision> decision =
-        decides || target.mount().isBucket()
-            ? Decider.decide(entry, holds, () -> isEnded(status))
-            : Optional.empty();
+    Optional<SyncDecision> decision = Decider.decide(entry, holds, () -> isEnded(status));
     if (status != null) {
       listed.countEntries(1);
       files += status.isDirectory() ? 0 : 1;
     }
-    if (status != null && row != null && !(decides && decision.isPresent())) {
-      unchanged(entry, decision.isPresent());
+    if (status != null && row != null && decision.isEmpty()) {
+      unchanged(entry);
     } else if (decision.isPresent()) {
       boolean replacedAtEdge = decision.get() instanceof SyncDecision.Replace && span.isEdge(name);
       if (replacedAtEdge) {
@@ -395,7 +381,7 @@ final class SpanJoin {
       writer.accept(
           new Pending(target, directory.id(), decision.get(), span.page().index(), source()));
     }
-    return isKept(entry) && !isMountPoint(name) && (decides || status.isDirectory());
+    return isKept(entry) && !isMountPoint(name);
   }
 
   private void noteFirstChange() {
@@ -418,18 +404,16 @@ final class SpanJoin {
     return span.page().flat() ? Pending.Source.SUBTREE_LISTING : Pending.Source.LISTING;
   }
 
-  private void unchanged(NameStates.Entry entry, boolean differs) {
+  private void unchanged(NameStates.Entry entry) {
     UfsStatus status = entry.status();
     byte[] row = entry.row();
     // A sync keeps a modification time that a user has set.
     boolean otherTime = !status.isDirectory() && status.mtimeMillis() != InodeRow.mtimeMillis(row);
-    if (!mode.decides(row) && (differs || otherTime)) {
-      listed.setUnverified();
-    } else if (otherTime && NameStates.describesStore(entry.body())) {
+    if (otherTime && NameStates.describesStore(entry.body())) {
       listed.setInexact();
     }
-    unequal -= differs || otherTime || status.isDirectory() ? 0 : 1;
-    context.progress().unchanged(mode);
+    unequal -= otherTime || status.isDirectory() ? 0 : 1;
+    context.progress().add(Count.UNCHANGED);
   }
 
   private void doubt(String name, byte[] row) {
@@ -464,7 +448,7 @@ final class SpanJoin {
     if (!lasting) {
       listed.setIncomplete();
     }
-    repeat |= !lasting || context.mode().compares();
+    repeat = true;
     report(entry, ErrorCode.STORE_REFUSED, lasting);
   }
 

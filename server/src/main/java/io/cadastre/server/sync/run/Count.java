@@ -11,8 +11,6 @@ public enum Count {
   UNCHANGED,
   /** The unchanged entries that {@link SpanDigests} recognized. */
   RECOGNIZED,
-  /** The unchanged entries that a load only saw to be known. */
-  NOT_COMPARED,
   SKIPPED,
   FAILED,
   LISTINGS,

@@ -2,6 +2,7 @@ package io.cadastre.server.sync.run;
 
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.server.transaction.SteppedIntent;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicReference;
@@ -16,6 +17,9 @@ public final class RunState {
 
   /** Whether the run lists a whole subtree and skips nothing. */
   public volatile boolean listsAll;
+
+  /** See {@code Demand.comparesAllSince}; empty unless the run is recursive. */
+  public volatile OptionalLong comparesAllSince = OptionalLong.empty();
 
   /**
    * A response or a decision was dropped, because its directory was renamed or deleted meanwhile.

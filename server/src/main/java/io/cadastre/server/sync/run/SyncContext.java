@@ -108,8 +108,8 @@ public record SyncContext(
       }
     }
 
-    public static How accessing(SyncMode mode, long deadlineNanos) {
-      return new How(Origin.ACCESS, mode, false, deadlineNanos);
+    public static How accessing(long deadlineNanos) {
+      return new How(Origin.ACCESS, SyncMode.COMPARE, false, deadlineNanos);
     }
 
     /** A comparison without a deadline. */
@@ -138,11 +138,6 @@ public record SyncContext(
 
   public SyncMode mode() {
     return how.mode();
-  }
-
-  /** See {@link SyncMode#forEntries}. */
-  public SyncMode modeIn(AppliedView view, long directoryId) {
-    return mode().forEntries(() -> marks().isListed(view, directoryId));
   }
 
   /** The names of a directory of the run's mount. */
@@ -197,8 +192,7 @@ public record SyncContext(
   /** Whether a sync keeps a directory that the store lacks, for a mount or an ownership. */
   public boolean isKept(SyncTarget directory) {
     try (AppliedView view = leadership.view()) {
-      return mode().compares()
-          && directory.isOn(view.mounts())
+      return directory.isOn(view.mounts())
           && (view.mounts().holdsMountBelow(directory.path())
               || resolve(view, directory.path())
                   .filter(found -> found.exists() && !directory.isRoot())

@@ -147,13 +147,7 @@ public final class SyncProgress {
   /** The run begins again. It keeps only the counts of its changes and its requests. */
   public synchronized void restart(long mountId) {
     for (Count count :
-        List.of(
-            Count.DIRECTORIES,
-            Count.FILES,
-            Count.UNCHANGED,
-            Count.NOT_COMPARED,
-            Count.SKIPPED,
-            Count.FAILED)) {
+        List.of(Count.DIRECTORIES, Count.FILES, Count.UNCHANGED, Count.SKIPPED, Count.FAILED)) {
       add(count, -sum(count));
     }
     List<SyncFailure> named = Stream.concat(failures.stream(), odd.stream()).toList();
@@ -240,18 +234,6 @@ public final class SyncProgress {
   public void expect(long directoryCount, long fileCount) {
     expectedFiles = fileCount;
     expectedDirectories = directoryCount;
-  }
-
-  /**
-   * Counts an entry that both sides have, and that needs no change.
-   *
-   * @param compared false if the run only saw that the entry is known
-   */
-  public void unchanged(SyncMode mode) {
-    add(Count.UNCHANGED);
-    if (!mode.compares()) {
-      add(Count.NOT_COMPARED);
-    }
   }
 
   /** Records a path that could not be read, or whose change could not be applied. */
@@ -416,7 +398,6 @@ public final class SyncProgress {
             .setReplaced(sum(Count.REPLACED))
             .setDeleted(sum(Count.DELETED))
             .setUnchanged(sum(Count.UNCHANGED))
-            .setNotCompared(sum(Count.NOT_COMPARED))
             .setSkipped(sum(Count.SKIPPED))
             .setFailed(sum(Count.FAILED))
             .setStoreListings(sum(Count.LISTINGS))

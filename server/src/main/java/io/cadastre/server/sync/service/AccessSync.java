@@ -31,7 +31,6 @@ import io.cadastre.server.sync.trigger.ReadAhead;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.MetadataExceptions;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +58,9 @@ final class AccessSync {
       PaidLoads paid,
       int concurrency) {}
 
+  /** How long a listing waits for the permissions of a mount point that it only shows. */
+  private static final long MOUNT_POINT_WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
   private final Parts parts;
   private final Leadership leadership;
   private final User user;
@@ -71,9 +73,9 @@ final class AccessSync {
   private boolean readsAhead;
   private ReadAhead.Waited waited = ReadAhead.Waited.NOTHING;
 
-  // The scopes that were synced, and whether that was more than a load; and their results.
-  private Map<Query, Boolean> synced = Map.of();
+  /** The scopes that were synced. */
   private Map<Query, Verdict> results = Map.of();
+
   private String staleAncestors = "";
 
   /** The runs that the access waits for, and the responses of those that have ended. */
@@ -124,7 +126,7 @@ final class AccessSync {
       if (checksAncestors) {
         query = freshness.rules().withFreshPermissions(view, user, query);
       }
-      verdict = freshness.check(view, query, wait.sinceMillis(), synced);
+      verdict = freshness.check(view, query, wait.sinceMillis(), results.keySet());
       if (checksAncestors) {
         checksAncestors = false;
         above =
@@ -171,16 +173,12 @@ final class AccessSync {
   }
 
   private CompletableFuture<Verdict> record(List<Due> due, List<CompletableFuture<Verdict>> ended) {
-    synced = new HashMap<>(synced);
     results = new LinkedHashMap<>(results);
     List<MetadataException> failures = new ArrayList<>();
     for (int i = 0; i < due.size(); i++) {
       try {
         Query scope = due.get(i).query();
         Verdict result = ended.get(i).join();
-        synced.put(
-            scope,
-            due.get(i).refresh() || result.covered().isEmpty() || freshness.absent() == null);
         // The coverage of an upload's key says nothing about a listing.
         results.put(
             scope,
@@ -216,26 +214,36 @@ final class AccessSync {
             read.mount().mount().mountId(),
             read.path(),
             read.depth(),
-            due.refresh(),
             options.build(),
             due.query().window(),
             due.query().maxEntries());
     awaited.add(key);
-    return ask(
-        read.mount().mount(),
-        () ->
-            parts
-                .queue()
-                .share(leadership, user, key, wait, all -> request(due, all))
-                .whenComplete((progress, failure) -> awaited.remove(key))
-                .thenApply(
-                    progress -> {
-                      endedResponses.addAndGet(progress.responses());
-                      if (!due.query().window().equals(Window.WHOLE)) {
-                        parts.paid().afterWindow(leadership, read, progress);
-                      }
-                      return Verdict.answer(staleReason(progress), progress.covered());
-                    }));
+    CompletableFuture<Verdict> result =
+        ask(
+            read.mount().mount(),
+            due.query(),
+            () ->
+                parts
+                    .queue()
+                    .share(leadership, user, key, wait, all -> request(due, all))
+                    .whenComplete((progress, failure) -> awaited.remove(key))
+                    .thenApply(
+                        progress -> {
+                          endedResponses.addAndGet(progress.responses());
+                          if (!due.query().window().equals(Window.WHOLE)) {
+                            parts.paid().afterWindow(leadership, read, progress);
+                          }
+                          return Verdict.answer(
+                              staleReason(progress, due.query()), progress.covered());
+                        }));
+    boolean isOnlyShown =
+        due.query().depth() == SyncDepth.SELF
+            && !read.path().equals(query.path())
+            && due.query().options().getAllowStale();
+    return isOnlyShown
+        ? result.completeOnTimeout(
+            late(read.mount().mount()), MOUNT_POINT_WAIT_NANOS, TimeUnit.NANOSECONDS)
+        : result;
   }
 
   private SyncRequest request(Due due, SharedRuns.Wait callers) {
@@ -246,11 +254,7 @@ final class AccessSync {
           read.mount().mount(),
           read.path(),
           read.depth(),
-          new How(
-              origin,
-              due.refresh() ? SyncMode.COMPARE : SyncMode.LOAD,
-              false,
-              callers.untilNanos()),
+          new How(origin, SyncMode.COMPARE, false, callers.untilNanos()),
           demand,
           run -> run.outlivingCallers().limitedToEntries(due.query().maxEntries()).run(),
           due.query().window());
@@ -261,6 +265,7 @@ final class AccessSync {
   CompletableFuture<String> compare(List<Ancestor> due) {
     return ask(
             due.get(0).mount(),
+            query,
             () ->
                 parts
                     .ancestors()
@@ -268,7 +273,7 @@ final class AccessSync {
                     .thenApply(
                         ended ->
                             ended.stream()
-                                .map(this::staleReason)
+                                .map(progress -> staleReason(progress, query))
                                 .filter(reason -> !reason.isEmpty())
                                 .findFirst()
                                 .orElse(""))
@@ -281,8 +286,8 @@ final class AccessSync {
    * gets one before its deadline, whatever the store does.
    */
   private CompletableFuture<Verdict> ask(
-      MountPoint mount, Supplier<CompletableFuture<Verdict>> request) {
-    boolean allowStale = query.options().getAllowStale();
+      MountPoint mount, Query scope, Supplier<CompletableFuture<Verdict>> request) {
+    boolean allowStale = scope.options().getAllowStale();
     try {
       parts.queue().admit();
     } catch (MetadataException e) {
@@ -291,13 +296,16 @@ final class AccessSync {
           : CompletableFuture.failedFuture(e);
     }
     CompletableFuture<Verdict> asked = parts.waiters().ask(mount, user, request);
-    Verdict late =
-        Verdict.answer("the store of " + mount.path() + " did not respond in time", List.of());
     return allowStale
         ? asked
             .exceptionally(AccessSync::stale)
-            .completeOnTimeout(late, wait.untilNanos() - System.nanoTime(), TimeUnit.NANOSECONDS)
+            .completeOnTimeout(
+                late(mount), wait.untilNanos() - System.nanoTime(), TimeUnit.NANOSECONDS)
         : asked;
+  }
+
+  private static Verdict late(MountPoint mount) {
+    return Verdict.answer("the store of " + mount.path() + " did not respond in time", List.of());
   }
 
   private static Verdict stale(Throwable failure) {
@@ -321,8 +329,8 @@ final class AccessSync {
             .allMatch(failure -> failure.getPath().length() > top.length());
   }
 
-  private String staleReason(SyncProgress progress) {
-    if (progress.isBlocked() && !query.options().getAllowStale() && !skipsRefused(progress)) {
+  private String staleReason(SyncProgress progress, Query scope) {
+    if (progress.isBlocked() && !scope.options().getAllowStale() && !skipsRefused(progress)) {
       ErrorCode code = progress.blockedCode();
       String cause =
           code == ErrorCode.STORE_REFUSED

@@ -63,7 +63,7 @@ public final class SyncOverview {
                 .setOrigin("CALL")
                 .setPath(request.getPath())
                 .setRecursive(request.getRecursive())
-                .setForce(request.getForce())
+                .setForce(true)
                 .setOverrideGuard(request.getOverrideGuard())
                 .setUser(caller.user())
                 .setStartMillis(nowMillis),
@@ -78,7 +78,7 @@ public final class SyncOverview {
           PutTask.newBuilder()
               .setPath(NamespacePath.of(request.getPath()).toString())
               .setRecursive(true)
-              .setForce(request.getForce())
+              .setForce(true)
               .setOverrideGuard(request.getOverrideGuard())
               .setUser(caller.user())
               .setStartMillis(nowMillis)

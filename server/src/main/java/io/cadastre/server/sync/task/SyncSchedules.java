@@ -12,7 +12,11 @@ import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.mount.PolicyTable;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.server.access.Resolution;
+import io.cadastre.server.effects.EvidenceRule;
 import io.cadastre.server.mount.MountFreshness;
+import io.cadastre.server.sync.freshness.Freshness;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncProgress;
 import io.cadastre.server.sync.service.SyncService;
@@ -97,7 +101,8 @@ public final class SyncSchedules implements LeaderTask {
   }
 
   private void look(Leadership leadership, AppliedView view, long now) {
-    if (leadership != current) {
+    boolean isNewTerm = leadership != current;
+    if (isNewTerm) {
       current = leadership;
       running.clear();
       book.targets(List.of(), now);
@@ -109,6 +114,33 @@ public final class SyncSchedules implements LeaderTask {
       policies = view.policies();
       targets = targets(view);
       book.targets(targets, now);
+    }
+    if (isNewTerm) {
+      outdateInterrupted(leadership, view, now);
+    }
+  }
+
+  /**
+   * The last leader may have died in a run, which can begin after half of the period. If a path has
+   * evidence from after its last whole comparison, that run may have changed some directories and
+   * not others.
+   */
+  private void outdateInterrupted(Leadership leadership, AppliedView view, long now) {
+    Freshness freshness = sync.freshness(leadership);
+    List<JournalRecord> evidence = new ArrayList<>();
+    for (ScheduleBook.Target target : targets) {
+      Resolution top = freshness.rules().directory(view, target.path()).orElse(null);
+      if (top != null
+          && now - freshness.comparedMillis(view, target.path()) >= target.intervalMillis() / 2) {
+        freshness
+            .marks()
+            .evidenceSinceSubtreeMark(view, top.id())
+            .ifPresent(
+                index -> evidence.addAll(EvidenceRule.outdatedSubtree(view, top.id(), index)));
+      }
+    }
+    if (!evidence.isEmpty()) {
+      var unused = leadership.appendBlocking(evidence);
     }
   }
 

@@ -28,7 +28,6 @@ import io.cadastre.server.sync.queue.SyncMemory;
 import io.cadastre.server.sync.queue.SyncQueue;
 import io.cadastre.server.sync.queue.SyncRequest;
 import io.cadastre.server.sync.run.SyncContext.How;
-import io.cadastre.server.sync.run.SyncMode;
 import io.cadastre.server.sync.run.SyncProgress;
 import io.cadastre.server.transaction.Leadership;
 import java.util.ArrayList;
@@ -159,11 +158,7 @@ public final class AncestorSyncs {
                         leadership,
                         user,
                         new SharedRuns.Key(
-                            ancestor.mount().mountId(),
-                            ancestor.path(),
-                            SyncDepth.SELF,
-                            true,
-                            null),
+                            ancestor.mount().mountId(), ancestor.path(), SyncDepth.SELF, null),
                         wait,
                         callers -> request(ancestor, callers)))
             .toList();
@@ -172,7 +167,7 @@ public final class AncestorSyncs {
   }
 
   private SyncRequest request(Ancestor ancestor, SharedRuns.Wait callers) {
-    How how = How.accessing(SyncMode.COMPARE, callers.untilNanos());
+    How how = How.accessing(callers.untilNanos());
     return new SyncRequest(
         ancestor.mount(),
         ancestor.path(),

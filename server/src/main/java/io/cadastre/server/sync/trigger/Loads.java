@@ -48,7 +48,7 @@ public final class Loads {
 
   /**
    * Starts {@code load-metadata} for the path and its children, or for its subtree and all mounts
-   * in it. A forced load also compares the known entries.
+   * in it.
    *
    * @throws MetadataException NOT_A_MOUNT if there is no mount to load; NOT_FOUND if the path does
    *     not exist, which may be reported only when the load ends
@@ -57,12 +57,15 @@ public final class Loads {
       Leadership leadership,
       NamespacePath path,
       boolean recursive,
-      boolean force,
       boolean overrideGuard,
       boolean dryRun,
       long deadlineNanos) {
     How how =
-        new How(How.Origin.LOAD, SyncMode.ofLoad(force, dryRun), overrideGuard, deadlineNanos);
+        new How(
+            How.Origin.LOAD,
+            dryRun ? SyncMode.REPORT : SyncMode.COMPARE,
+            overrideGuard,
+            deadlineNanos);
     return begin(leadership, new SyncProgress(), path, recursive, how, mount -> Demand.EVERYTHING);
   }
 
@@ -75,19 +78,15 @@ public final class Loads {
   public Load resume(Leadership leadership, PutTask task) {
     return begin(
         leadership,
-        SyncProgress.resuming(task.getPositionsList()),
+        // A stored task without force has passed known entries without comparing them.
+        SyncProgress.resuming(task.getForce() ? task.getPositionsList() : List.of()),
         NamespacePath.of(task.getPath()),
         task.getRecursive(),
-        new How(
-            How.Origin.LOAD,
-            SyncMode.ofLoad(task.getForce(), false),
-            task.getOverrideGuard(),
-            How.withoutEnd()),
+        new How(How.Origin.LOAD, SyncMode.COMPARE, task.getOverrideGuard(), How.withoutEnd()),
         mount ->
             memory
                 .freshness(leadership)
-                .demandSince(
-                    mount.path(), task.getStartIndex(), task.getStartMillis(), task.getForce()));
+                .demandSince(mount.path(), task.getStartIndex(), task.getStartMillis()));
   }
 
   /**

@@ -15,13 +15,13 @@ import io.cadastre.server.sync.freshness.Freshness;
 import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.Read;
 import io.cadastre.server.sync.freshness.SyncDepth;
+import io.cadastre.server.sync.freshness.Verdict;
 import io.cadastre.server.sync.plan.NextSiblings;
 import io.cadastre.server.sync.plan.Walk;
 import io.cadastre.server.sync.queue.SharedRuns;
 import io.cadastre.server.sync.queue.SyncQueue;
 import io.cadastre.server.sync.queue.SyncRequest;
 import io.cadastre.server.sync.run.SyncContext.How;
-import io.cadastre.server.sync.run.SyncMode;
 import io.cadastre.server.transaction.Leadership;
 import java.util.List;
 import java.util.Map;
@@ -83,14 +83,18 @@ public final class ReadAhead {
     /** A caller who waits for a read-ahead needs time for its own sync if that fails. */
     How how() {
       long now = System.nanoTime();
-      return How.accessing(SyncMode.COMPARE, now + (caller.untilNanos() - now) / 2);
+      return How.accessing(now + (caller.untilNanos() - now) / 2);
     }
 
     /** Whether the caller's listing of this sibling would be due, and may be read ahead. */
     boolean isDue(NamespacePath path) {
       Query query = new Query(path, SyncDepth.CHILDREN, read.options(), false);
       return freshness.check(view, query, leadership.clock().millis()).due().stream()
-          .anyMatch(due -> due.refresh() && due.read().isDirectory() && concerns(due.read()));
+          .anyMatch(
+              due ->
+                  due.reason() != Verdict.Reason.LOAD
+                      && due.read().isDirectory()
+                      && concerns(due.read()));
     }
   }
 

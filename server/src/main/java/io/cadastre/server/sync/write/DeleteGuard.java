@@ -133,7 +133,7 @@ final class DeleteGuard {
         "the store lacks "
             + loss.lost()
             + " of the known entries, more than the mass-delete guard allows; check the store, then"
-            + " run `cadastre fs load-metadata -R -F --override-guard "
+            + " run `cadastre fs load-metadata -R --override-guard "
             + ShellWords.quote(mount.path())
             + "` to delete them from the namespace";
     context.progress().condition("GUARDED: " + reason);

@@ -87,7 +87,7 @@ public enum EmptyRoot {
 
   private static String reason(NamespacePath root) {
     return "The store's root is empty, but the namespace has entries for it, so nothing was deleted."
-        + " If the store was emptied on purpose, run `cadastre fs load-metadata -R -F"
+        + " If the store was emptied on purpose, run `cadastre fs load-metadata -R"
         + " --override-guard "
         + ShellWords.quote(root)
         + "`";

@@ -97,8 +97,7 @@ final class EvidenceRecords {
   /** A run that compares the whole subtree anyway must not outdate its own marks. */
   private List<JournalRecord> subtreeOfRun(AppliedView view, Pending pending, long directoryId) {
     boolean all = context.run().listsAll || pending.source() == Pending.Source.SUBTREE_LISTING;
-    return EvidenceRule.outdatedSubtree(
-        view, directoryId, all && context.mode().compares() ? context.run().beginIndex() : 0);
+    return EvidenceRule.outdatedSubtree(view, directoryId, all ? context.run().beginIndex() : 0);
   }
 
   /**

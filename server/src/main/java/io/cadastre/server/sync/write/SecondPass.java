@@ -297,10 +297,9 @@ final class SecondPass {
       }
       Optional<SyncDecision> decision =
           Decider.decide(
-                  entry,
-                  DecisionRecords.holds(pending),
-                  () -> context.isEnded(pending.directory(), status))
-              .filter(found -> context.modeIn(view, pending.directoryId()).decides(row));
+              entry,
+              DecisionRecords.holds(pending),
+              () -> context.isEnded(pending.directory(), status));
       List<JournalRecord> made = new ArrayList<>();
       if (decision.isPresent()) {
         made.addAll(plan(view, pending, decision.get(), index, row));

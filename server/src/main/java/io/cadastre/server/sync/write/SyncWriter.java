@@ -345,7 +345,7 @@ public final class SyncWriter extends Decisions {
     for (Pending pending : run) {
       byte[] key = KeyLayout.child(pending.directoryId(), pending.decision().name());
       if (!absent.isAbsent(key)) {
-        recheckMade(view, pending, view.get(Family.CHILDREN, key));
+        recheckMade(pending, view.get(Family.CHILDREN, key));
       } else if (places.mayHaveLeft(view, pending) || disputed.test(pending, null)) {
         doubtful.add(pending);
       } else {
@@ -377,8 +377,8 @@ public final class SyncWriter extends Decisions {
   }
 
   /** The entry was created meanwhile. */
-  private void recheckMade(AppliedView view, Pending pending, byte[] row) {
-    if (pending.agreesWith(row) || !context.modeIn(view, pending.directoryId()).decides(row)) {
+  private void recheckMade(Pending pending, byte[] row) {
+    if (pending.agreesWith(row)) {
       context.progress().add(Count.SKIPPED);
     } else {
       doubtful.add(pending);

@@ -35,7 +35,7 @@ class StartAfterTest {
 
   @BeforeEach
   void start(@TempDir Path directory) throws IOException {
-    master = TestMaster.in(directory).withInMemoryJournal().withHttp().start();
+    master = TestMaster.in(directory).caching().withInMemoryJournal().withHttp().start();
     store = directory.resolve("store");
     Files.createDirectories(store.resolve("d/b"));
     for (String name : List.of("a", "b/x", "b/y", "c")) {

@@ -36,7 +36,7 @@ class TouchedFileTest {
     Files.writeString(root.resolve("d/one"), "content");
     Files.createLink(root.resolve("d/two"), root.resolve("d/one"));
     Files.createLink(root.resolve("d/three"), root.resolve("d/one"));
-    master = TestMaster.in(directory.resolve("master")).withInMemoryJournal().start();
+    master = TestMaster.in(directory.resolve("master")).caching().withInMemoryJournal().start();
     client = master.client();
     client.mount("/m", "file://" + root, MountOptions.DEFAULT.withWritable(true));
     client.loadMetadata("/m", LoadOptions.DEFAULT.withRecursive(true), progress -> {});

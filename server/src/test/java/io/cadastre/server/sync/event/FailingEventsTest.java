@@ -49,7 +49,13 @@ class FailingEventsTest {
   private String sampleRequests = "1";
   private String maxDelay = "200ms";
 
-  private void start(String sampleInterval, String fallbackInterval) {
+  /** Only samples correct the namespace, because a failing source leaves this interval in force. */
+  private void startCaching(String sampleInterval) {
+    start(sampleInterval);
+    client.setPolicy("/m", Map.of("cadastre.user.file.metadata.sync.interval", "1h"));
+  }
+
+  private void start(String sampleInterval) {
     store.write("a/file", 1);
     store.write("b/file", 1);
     master =
@@ -58,7 +64,6 @@ class FailingEventsTest {
             .with(PREFIX + "max.delay", maxDelay)
             .with(PREFIX + "sample.requests", sampleRequests)
             .with(PREFIX + "sample.interval", sampleInterval)
-            .with(PREFIX + "fallback.interval", fallbackInterval)
             .start();
     client = master.client();
     client.mount(
@@ -66,6 +71,8 @@ class FailingEventsTest {
         store.uri(),
         MountOptions.DEFAULT.withProperties(Map.of(MemoryUnderFileSystemFactory.EVENTS, "true")));
     await().until(() -> mount().getEvents().getGapMillis() > 0);
+    store.events().changed("a/file", Scope.ENTRY);
+    awaitState("working");
     client.loadMetadata(
         "/m", LoadOptions.DEFAULT.withRecursive(true).withForce(true), progress -> {});
   }
@@ -104,7 +111,7 @@ class FailingEventsTest {
 
   @Test
   void anySyncFindsTheFailureWhichOutlastsARestart() {
-    start("0", "0");
+    start("0");
     missAChange("a/silent");
     assertThat(mount().getCondition())
         .startsWith("EVENTS: ")
@@ -130,7 +137,7 @@ class FailingEventsTest {
                 Set.of(),
                 Set.of(StoreTraits.SilentChange.UNDELETE)));
     maxDelay = "2s";
-    start("0", "-1");
+    startCaching("0");
     store.clock(() -> 1_000).write("a/undeleted/file", 1);
     store.clock(() -> System.currentTimeMillis() + 60_000).write("b/new/file", 1);
     client.loadMetadata(
@@ -145,14 +152,14 @@ class FailingEventsTest {
     IntStream.range(0, 4_000).forEach(i -> store.write("t/data/f" + i, 1));
     store.setPageEntries(1_000);
     sampleRequests = "10";
-    start("10ms", "-1");
+    startCaching("10ms");
     store.write("t/data/f1a", 1);
     await().until(() -> client.count("/m/t").value().getFiles() == 4_002);
   }
 
   @Test
   void aBacklogExcusesASourceOnlyForItsDelay() {
-    start("0", "0");
+    start("0");
     store.events().stayBehind();
     missAChange("a/late");
     assertThat(mount().getEvents().getMissed()).isEqualTo(1);
@@ -160,7 +167,7 @@ class FailingEventsTest {
 
   @Test
   void aMountWithinAnotherIsVerifiedAndFallsBackToo() {
-    start("0", "0");
+    start("0");
     client.mount("/second", store.uri(), MountOptions.DEFAULT.withShared(true));
     await()
         .until(
@@ -181,7 +188,7 @@ class FailingEventsTest {
   @Test
   void aChangeThatWaitsForItsEventOutlastsTheLeader() {
     maxDelay = "2s";
-    start("0", "0");
+    start("0");
     store.write("a/silent", 1);
     client.getStatus("/m/a/silent", ReadOptions.DEFAULT.withSyncIntervalMillis(0));
     await()
@@ -202,7 +209,7 @@ class FailingEventsTest {
   @Test
   void samplesReachEveryDirectoryThatIsRead() {
     IntStream.range(0, 40).forEach(i -> store.write("t/" + i + "/file", 1));
-    start("10ms", "-1");
+    startCaching("10ms");
     store.write("t/17/silent", 1);
 
     await()
@@ -212,8 +219,8 @@ class FailingEventsTest {
   }
 
   @Test
-  void theFallbackCanBeTurnedOff() {
-    start("0", "-1");
+  void aPositiveIntervalStaysWhileTheSourceIsFailing() {
+    startCaching("0");
     missAChange("a/silent");
     store.write("b/silent", 1);
     assertThat(isListed("/m/b/silent")).isFalse();
@@ -221,7 +228,7 @@ class FailingEventsTest {
 
   @Test
   void aSourceThatCannotBeReadFailsUntilItCan() {
-    start("0", "0");
+    start("0");
     store.events().fail(new UfsException(UfsException.Kind.DENIED, "no access"));
     awaitState("failing");
     store.write("b/silent", 1);
@@ -235,7 +242,7 @@ class FailingEventsTest {
   @Test
   void aSampleFindsANewFileAtTheEndOfALargeDirectory() {
     IntStream.range(0, 2_000).forEach(i -> store.write("landing/f" + i, 1));
-    start("50ms", "-1");
+    startCaching("50ms");
     store.write("landing/g", 1);
 
     await().until(() -> isListed("/m/landing/g"));
@@ -247,7 +254,7 @@ class FailingEventsTest {
     IntStream.range(0, 4_000).forEach(i -> store.write("landing/f" + i, 1));
     store.setPageEntries(1_000);
     sampleRequests = "3";
-    start("10ms", "-1");
+    startCaching("10ms");
     store.write("landing/f7a", 1);
 
     await().until(() -> isListed("/m/landing/f7a"));
@@ -255,7 +262,7 @@ class FailingEventsTest {
 
   @Test
   void aWatcherGetsAChangeWithoutAnEvent() {
-    start("50ms", "0");
+    start("50ms");
     client.feeds().create("/m", FeedOptions.DEFAULT);
     String position =
         client.feeds().read("/m", FeedStart.NOW, 1, Duration.ZERO).value().getPosition();

@@ -80,12 +80,12 @@ class StoreEventsTest {
     MemoryStore.forget(name);
   }
 
-  /** Only the audit corrects the namespace, because a failing source has no fallback. */
+  /** Only the audit corrects the namespace, because the mounts keep a positive interval. */
   private TestMaster auditing(String interval) {
     return master
         .with("cadastre.master.ufs.events.compare.interval", interval)
         .with("cadastre.master.ufs.events.max.delay", "1s")
-        .with("cadastre.master.ufs.events.fallback.interval", "-1");
+        .with("cadastre.user.file.metadata.sync.interval", "1h");
   }
 
   @Test
@@ -197,6 +197,7 @@ class StoreEventsTest {
 
   @Test
   void whereEventsAreMissingAllIsComparedOnce() throws Exception {
+    tell("z/file", Scope.ENTRY);
     master.stop();
     store.write("a/b/missed", 1);
     events.changed("a/b/missed", Scope.ENTRY);
@@ -299,7 +300,7 @@ class StoreEventsTest {
 
     assertThat(listAll("/m")).contains("/m/a/other", "/m/z/file");
     assertThat(client.getStatus("/m/z").served().staleReason())
-        .contains("root is empty", "load-metadata -R -F --override-guard /m");
+        .contains("root is empty", "load-metadata -R --override-guard /m");
 
     tell("a", Scope.SUBTREE);
 
@@ -314,7 +315,7 @@ class StoreEventsTest {
 
     assertThatThrownBy(() -> listAll("/m"))
         .hasMessageContaining("root is empty")
-        .hasMessageContaining("load-metadata -R -F --override-guard /m");
+        .hasMessageContaining("load-metadata -R --override-guard /m");
   }
 
   @Test

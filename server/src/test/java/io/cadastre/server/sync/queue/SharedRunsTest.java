@@ -16,7 +16,7 @@ class SharedRunsTest {
 
   private final SharedRuns shared = new SharedRuns();
   private final SharedRuns.Key key =
-      new SharedRuns.Key(1, NamespacePath.of("/m"), SyncDepth.CHILDREN, true, NOTHING_SAID);
+      new SharedRuns.Key(1, NamespacePath.of("/m"), SyncDepth.CHILDREN, NOTHING_SAID);
   private final List<CompletableFuture<SyncProgress>> runs = new ArrayList<>();
   private final List<Long> deadlines = new ArrayList<>();
   private final List<Long> beginnings = new ArrayList<>();
@@ -102,12 +102,11 @@ class SharedRunsTest {
   void otherWishesAreOtherRuns() {
     join(key);
 
-    join(new SharedRuns.Key(1, key.path(), SyncDepth.SELF, true, NOTHING_SAID));
-    join(new SharedRuns.Key(1, key.path(), SyncDepth.CHILDREN, false, NOTHING_SAID));
+    join(new SharedRuns.Key(1, key.path(), SyncDepth.SELF, NOTHING_SAID));
 
     SyncOptions always = SyncOptions.newBuilder().setIntervalMillis(0).build();
-    join(new SharedRuns.Key(1, key.path(), SyncDepth.CHILDREN, true, always));
-    join(new SharedRuns.Key(2, key.path(), SyncDepth.CHILDREN, true, NOTHING_SAID));
-    assertThat(runs).hasSize(5);
+    join(new SharedRuns.Key(1, key.path(), SyncDepth.CHILDREN, always));
+    join(new SharedRuns.Key(2, key.path(), SyncDepth.CHILDREN, NOTHING_SAID));
+    assertThat(runs).hasSize(4);
   }
 }

@@ -103,7 +103,7 @@ class DeleteSpillTest {
       assertThat(failed.getFailed()).isEqualTo(1);
       assertThat(failed.getDeleted()).isZero();
       assertThat(failed.getSkipped()).isEqualTo(9 * 12);
-      assertThat(sync.client.count("/m").value().getFiles()).isEqualTo(250);
+      assertThat(sync.knownFiles("/m")).isEqualTo(250);
       sync.store.faults().clear();
       assertThat(sync.load("/m", ALL_AGAIN).getDeleted()).isEqualTo(120);
       assertThat(sync.client.count("/m").value().getFiles()).isEqualTo(130);
@@ -119,7 +119,7 @@ class DeleteSpillTest {
       assertThat(failed.getFailed()).isPositive();
       assertThat(failed.getFailures(0).getMessage()).contains("do not fit");
       assertThat(failed.getDeleted()).isZero();
-      assertThat(sync.client.count("/m").value().getFiles()).isEqualTo(250);
+      assertThat(sync.knownFiles("/m")).isEqualTo(250);
     }
   }
 

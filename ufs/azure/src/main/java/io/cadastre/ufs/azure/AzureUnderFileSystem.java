@@ -2,6 +2,7 @@ package io.cadastre.ufs.azure;
 
 import io.cadastre.core.bucket.ListQuery;
 import io.cadastre.ufs.objects.ObjectUnderFileSystem;
+import io.cadastre.ufs.spi.RootCheck;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.StorePlace;
@@ -11,11 +12,10 @@ import io.cadastre.ufs.spi.UfsAttributes;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
 import io.cadastre.ufs.spi.UfsStatus;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * A prefix of a container as a read-only store. A file's fingerprint is its size and ETag. Owner,
@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class AzureUnderFileSystem extends ObjectUnderFileSystem {
   /** An account can be upgraded to a hierarchical namespace while it is mounted. */
-  private static final long VERIFIED_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final Duration VERIFIED_TTL = Duration.ofSeconds(30);
 
   private static final int MAX_IDENTITY_LENGTH = 512;
 
@@ -48,8 +48,7 @@ final class AzureUnderFileSystem extends ObjectUnderFileSystem {
   private final BlobService service;
   private final Container container;
   private final boolean hierarchical;
-  private final AtomicLong verifiedUntilNanos = new AtomicLong();
-  private volatile boolean verified;
+  private final RootCheck root = new RootCheck(VERIFIED_TTL, this::verify);
 
   AzureUnderFileSystem(Container container, int pageEntries) {
     super(container, "azure-probe " + container.service.location().container(), pageEntries);
@@ -72,17 +71,7 @@ final class AzureUnderFileSystem extends ObjectUnderFileSystem {
   @Override
   public String rootIdentity(StoreDeadline deadline) {
     service.begin(deadline);
-    long now = System.nanoTime();
-    long until = verifiedUntilNanos.get();
-    // Of the concurrent ranges of a sync, only one renews a verification.
-    if (!verified
-        || (now - until >= 0 && verifiedUntilNanos.compareAndSet(until, now + VERIFIED_NANOS))) {
-      verify(deadline);
-    }
-    String root = place(deadline).toString();
-    return root.length() <= MAX_IDENTITY_LENGTH
-        ? root
-        : root.substring(0, MAX_IDENTITY_LENGTH - 16) + ":" + Integer.toHexString(root.hashCode());
+    return root.identity(deadline);
   }
 
   @Override
@@ -90,18 +79,15 @@ final class AzureUnderFileSystem extends ObjectUnderFileSystem {
     if (writable) {
       throw new UfsException(Kind.REFUSED, READ_ONLY);
     }
-    verify(deadline);
+    root.identity(deadline);
   }
 
-  private void verify(StoreDeadline deadline) {
-    try {
-      checkAccount(deadline);
-    } catch (UfsException e) {
-      verified = false;
-      throw e;
-    }
-    verifiedUntilNanos.set(System.nanoTime() + VERIFIED_NANOS);
-    verified = true;
+  private String verify(StoreDeadline deadline) {
+    checkAccount(deadline);
+    String name = place(deadline).toString();
+    return name.length() <= MAX_IDENTITY_LENGTH
+        ? name
+        : name.substring(0, MAX_IDENTITY_LENGTH - 16) + ":" + Integer.toHexString(name.hashCode());
   }
 
   private void checkAccount(StoreDeadline deadline) {

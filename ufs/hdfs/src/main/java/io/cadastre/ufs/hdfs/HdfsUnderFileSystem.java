@@ -2,6 +2,7 @@ package io.cadastre.ufs.hdfs;
 
 import io.cadastre.ufs.spi.MountWarnings;
 import io.cadastre.ufs.spi.PermissionRules;
+import io.cadastre.ufs.spi.RootCheck;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsAttributes;
@@ -14,6 +15,7 @@ import io.cadastre.ufs.spi.UfsSettings;
 import io.cadastre.ufs.spi.UfsStatus;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.apache.hadoop.fs.Options.Rename;
@@ -46,6 +48,7 @@ final class HdfsUnderFileSystem implements UnderFileSystem {
   private final EntryCreator creator;
   private final UfsLocation location;
   private final int pageEntries;
+  private final RootCheck root = new RootCheck(Duration.ZERO, this::identify);
 
   HdfsUnderFileSystem(UfsLocation location, HdfsConnection connection, UfsSettings settings) {
     this(location, connection, settings.listingPageEntries(), Optional.empty());
@@ -86,6 +89,10 @@ final class HdfsUnderFileSystem implements UnderFileSystem {
 
   @Override
   public String rootIdentity(StoreDeadline deadline) {
+    return root.identity(deadline);
+  }
+
+  private String identify(StoreDeadline deadline) {
     return "hdfs:" + location.authority() + ":" + tree.root(deadline).getFileId();
   }
 

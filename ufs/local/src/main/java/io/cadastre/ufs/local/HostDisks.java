@@ -1,6 +1,7 @@
 package io.cadastre.ufs.local;
 
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.file.Libc;
 import io.cadastre.ufs.spi.UfsSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,6 +17,9 @@ import java.util.Set;
 final class HostDisks {
   /** `auto`, `true` (syncs use as many threads as configured) or `false`. */
   static final String PARALLEL = "file.parallel";
+
+  /** No file system has this number. */
+  static final long NO_DEVICE = -1;
 
   private static final Set<String> TYPES =
       Set.of(
@@ -39,6 +43,7 @@ final class HostDisks {
 
   private final Optional<Boolean> said;
   private volatile Boolean found;
+  private volatile long device = NO_DEVICE;
 
   /**
    * @throws MetadataException INVALID_ARGUMENT if the option cannot be read
@@ -58,14 +63,30 @@ final class HostDisks {
     };
   }
 
-  /** Asks for the type of this directory's file system, once; it may take its time. */
-  void look(Path directory) throws IOException {
-    if (found == null) {
-      found = holds(directory);
-      if (!found) {
-        NfsCaching.warn(directory);
-      }
+  /**
+   * Asks for the type of the root's file system, once; it may take its time.
+   *
+   * @throws IOException also if it is a network file system whose cache cannot be bypassed
+   */
+  void look(Path root, FileAttributes attributes) throws IOException {
+    if (found != null) {
+      return;
     }
+    boolean here = holds(root);
+    if (!here && Libc.IS_LINUX && Libc.cannotFetchReason().isPresent()) {
+      throw new IOException(
+          "its file system may show cached attributes, because " + Libc.cannotFetchReason().get());
+    }
+    device = here ? attributes.device() : NO_DEVICE;
+    found = here;
+  }
+
+  /**
+   * The root's device if it is a disk of this host, and otherwise {@link #NO_DEVICE}. An entry on
+   * any other device may be on a network file system. No I/O.
+   */
+  long device() {
+    return device;
   }
 
   /** Whether this directory's file system is on a disk of this host; reads the mount table. */

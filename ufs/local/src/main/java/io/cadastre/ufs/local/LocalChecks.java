@@ -45,11 +45,6 @@ record LocalChecks(Path root, boolean ignoresAcls) {
           "This master's host has mounted " + type() + " read-only",
           "Remount it read-write, or make this mount read-only");
     }
-    Optional<String> risk = NfsCaching.riskOf(root);
-    if (risk.isPresent()) {
-      return Finding.warning(
-          "On this NFS mount, " + risk.get(), "See \"NFS mount options\" in docs/stores/local.md");
-    }
     return Finding.ok(
         type()
             + (HostDisks.holds(root)

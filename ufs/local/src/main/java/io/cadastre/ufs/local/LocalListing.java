@@ -42,8 +42,12 @@ final class LocalListing implements UfsListing {
   private ByteBuffer head;
   private boolean ended;
 
-  /** What is listed: the directory, and the name after which to begin. */
-  record Source(StoreTree tree, String path, Path directory, String startAfter) {
+  /**
+   * What is listed: the directory, and the name after which to begin.
+   *
+   * @param diskDevice see {@link HostDisks#device}
+   */
+  record Source(StoreTree tree, String path, Path directory, String startAfter, long diskDevice) {
     FileAttributes look() throws IOException {
       return path.isEmpty() ? tree.rootAttributes() : FileAttributes.of(directory);
     }
@@ -183,7 +187,8 @@ final class LocalListing implements UfsListing {
       try {
         return SillyNames.isSurplus(name, entry)
             ? new Look(null, null)
-            : new Look(reader.status(name, FileAttributes.of(entry), entry), null);
+            : new Look(
+                reader.status(name, ServerView.attributes(entry, source.diskDevice), entry), null);
       } catch (UnreadableException e) {
         return new Look(null, new UnreadableEntry(name, true, e.getMessage()));
       } catch (NoSuchFileException e) {

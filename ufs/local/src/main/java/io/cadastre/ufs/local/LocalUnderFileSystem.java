@@ -103,8 +103,9 @@ final class LocalUnderFileSystem implements UnderFileSystem {
   public String rootIdentity(StoreDeadline deadline) {
     begin(deadline);
     try {
-      String found = identity.of(tree.rootAttributes());
-      disks.look(tree.root());
+      FileAttributes root = tree.rootAttributes();
+      String found = identity.of(root);
+      disks.look(tree.root(), root);
       return found;
     } catch (IOException e) {
       throw StoreErrors.unknown("identify the root", uriOf(""), e);
@@ -179,7 +180,27 @@ final class LocalUnderFileSystem implements UnderFileSystem {
     return ConcurrentChangeException.retrying(() -> readOnce(path));
   }
 
+  /** Before a path is used: drops what a network file system has cached about it. */
+  private void refresh(String path) {
+    // The root may be a link.
+    Path file = path.isEmpty() ? tree.root().resolve(".") : tree.pathOf(path);
+    if (!isOnDisk(file)) {
+      ServerView.refresh(file);
+    }
+  }
+
+  /** False for a missing entry, whose absence may be cached. */
+  private boolean isOnDisk(Path file) {
+    try {
+      return disks.device() != HostDisks.NO_DEVICE
+          && FileAttributes.of(file).device() == disks.device();
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   private UfsStatus readOnce(String path) {
+    refresh(path);
     if (path.isEmpty()) {
       FileAttributes attributes = tree.rootAttributes();
       try {
@@ -192,9 +213,6 @@ final class LocalUnderFileSystem implements UnderFileSystem {
       }
     }
     Path file = tree.locateToRead(path);
-    if (disks.mayBeElsewhere()) {
-      ServerView.refresh(file);
-    }
     FileAttributes attributes = null;
     try {
       if (SillyNames.isSurplus(UfsPath.name(path), file)) {
@@ -227,9 +245,11 @@ final class LocalUnderFileSystem implements UnderFileSystem {
   }
 
   private UfsListing openListing(String path, String startAfter) {
+    refresh(path);
     Path directory = tree.locateToRead(path);
     return LocalListing.open(
-        new LocalListing.Source(tree, path, directory, startAfter == null ? "" : startAfter),
+        new LocalListing.Source(
+            tree, path, directory, startAfter == null ? "" : startAfter, disks.device()),
         reader,
         looks,
         new EntrySorter(sortMemory, settings.spillDirectory()),
@@ -370,6 +390,7 @@ final class LocalUnderFileSystem implements UnderFileSystem {
   public UfsStatus setAttributes(String path, UfsAttributes attributes, StoreDeadline deadline) {
     UfsPath.check(path);
     begin(deadline);
+    refresh(path);
     tree.locate(path);
     writer.set(path, attributes);
     return afterChange(path);
@@ -416,6 +437,7 @@ final class LocalUnderFileSystem implements UnderFileSystem {
       throw new UfsException(
           Kind.REFUSED, "Cannot " + action + " the root of a store: " + uriOf(path));
     }
+    refresh(path);
     tree.locate(path);
   }
 

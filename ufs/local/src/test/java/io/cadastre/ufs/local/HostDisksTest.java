@@ -30,7 +30,7 @@ class HostDisksTest {
   void theOptionDecides(String option, boolean here) throws IOException {
     HostDisks disks = disks(option);
     assertThat(disks.isHere()).isEqualTo(here);
-    disks.look(directory);
+    disks.look(directory, FileAttributes.of(directory));
     assertThat(disks.isHere()).isEqualTo(here);
   }
 
@@ -38,7 +38,7 @@ class HostDisksTest {
   void withoutItTheTypeOfTheFileSystemDoes() throws IOException {
     HostDisks disks = disks("auto");
     assertThat(disks.isHere()).isFalse();
-    disks.look(Path.of("/proc").toFile().exists() ? Path.of("/proc") : directory);
+    disks.look(Path.of("/proc"), FileAttributes.of(Path.of("/proc")));
     assertThat(disks.isHere()).isFalse();
   }
 

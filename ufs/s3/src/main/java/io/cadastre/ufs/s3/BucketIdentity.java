@@ -1,10 +1,11 @@
 package io.cadastre.ufs.s3;
 
 import io.cadastre.core.bucket.AwsHosts;
+import io.cadastre.ufs.spi.RootCheck;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StorePlace;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Names a root: `s3:endpoint:bucket/prefix`. S3 has nothing that would tell a bucket from another
@@ -12,14 +13,13 @@ import java.util.concurrent.TimeUnit;
  * listing and lookup fails by itself when it is not.
  */
 final class BucketIdentity {
-  private static final long CHECKED_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final Duration CHECK_TTL = Duration.ofSeconds(30);
   private static final int LONGEST = 512;
 
   private final S3Bucket bucket;
   private final String endpoint;
   private final String identity;
-  private volatile long checkedAtNanos;
-  private volatile boolean checked;
+  private final RootCheck check = new RootCheck(CHECK_TTL, this::verify);
 
   BucketIdentity(S3Bucket bucket) {
     this.bucket = bucket;
@@ -77,12 +77,12 @@ final class BucketIdentity {
   }
 
   String get(StoreDeadline deadline) {
-    if (!checked || System.nanoTime() - checkedAtNanos > CHECKED_NANOS) {
-      bucket.checkExists(deadline);
-      bucket.learnOrder(deadline);
-      checkedAtNanos = System.nanoTime();
-      checked = true;
-    }
+    return check.identity(deadline);
+  }
+
+  private String verify(StoreDeadline deadline) {
+    bucket.checkExists(deadline);
+    bucket.learnOrder(deadline);
     return identity;
   }
 }

@@ -42,8 +42,9 @@ start_lake() { # options of `scripts/lake serve`...
 }
 lake_counter() { metrics_at $((PORT + 50)) | sed -n "s/^$1 //p"; } # requests or errors
 
+# The mount caches, so that reads measure the masters and not the bucket.
 mount_lake() { # path
-  cadastre fs mount "$1" s3://lake/ --option "s3.endpoint=http://127.0.0.1:$((PORT + 50))" --option s3.region=us-east-1 \
+  cadastre fs mount --sync-interval -1 "$1" s3://lake/ --option "s3.endpoint=http://127.0.0.1:$((PORT + 50))" --option s3.region=us-east-1 \
     --option s3.anonymous=true >/dev/null 2>"$WORK/mount.err" || die "$(<"$WORK/mount.err")"
 }
 

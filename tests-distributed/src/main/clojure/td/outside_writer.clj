@@ -1,5 +1,5 @@
 (ns td.outside-writer
-  "The proof that reads at sync interval 0 are never stale while another program changes the store, and masters are killed,
+  "The proof that reads with default settings are never stale while another program changes the store, and masters are killed,
   paused and partitioned.
 
   Thread 0 is that program: it replaces, deletes and recreates files and directories under a few names, with the changes of
@@ -155,7 +155,6 @@
                              ;; Only reads cause journal entries, so on a slow machine this waits for enough reads.
                              (fault :await-writes (* 15 (minimum seconds)))
                              proof/stop-load]
-                    :properties {"cadastre.user.file.metadata.sync.interval" "0"}
                     :networks? partitions?
                     :java-options cluster/restarted-java-options
                     :checkers (series/fault-checkers options {})})))

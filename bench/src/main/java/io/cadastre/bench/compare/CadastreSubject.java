@@ -1,5 +1,6 @@
 package io.cadastre.bench.compare;
 
+import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.bench.BenchSession;
 import io.cadastre.bench.cluster.ProcessCluster;
 import io.cadastre.bench.compare.Request.Kind;
@@ -83,6 +84,8 @@ public class CadastreSubject implements Subject {
   private void mount(Place place, Path store) {
     MountOptions options = MountOptions.DEFAULT.withWritable(place == Place.WRITABLE_MOUNT);
     client.mount(place.root(), store.toUri().toString(), options);
+    // As Alluxio does by default.
+    client.setPolicy(place.root(), Map.of(ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL.name(), "-1"));
     client.loadMetadata(place.root(), LoadOptions.DEFAULT.withRecursive(true), progress -> {});
   }
 

@@ -1,5 +1,7 @@
 package io.cadastre.bench.proof;
 
+import io.cadastre.core.config.ConfigKeys;
+import java.util.Map;
 import io.cadastre.bench.BenchSession;
 import io.cadastre.bench.cluster.ProcessCluster;
 import io.cadastre.bench.load.AsyncLoad;
@@ -131,6 +133,7 @@ public final class SyncReadsProof extends Proof {
 
   private static void mount(MetadataClient client, Path tree) {
     client.mount(MOUNT, tree.toUri().toString(), MountOptions.DEFAULT);
+    client.setPolicy(MOUNT, Map.of(ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL.name(), "-1"));
   }
 
   /** Files per second of one sync of the whole tree. */

@@ -76,7 +76,7 @@ final class TrinoPlanning {
             .formatted(format, directory));
   }
 
-  /** The mount has no sync interval, so only events can change a listing that needs no LIST. */
+  /** The mount's events are working, so only they can change a listing that needs no LIST. */
   private List<String> sparkAppends(Place place) throws Exception {
     Session bare = catalogs.hive(Route.BARE, place);
     Session gateway = catalogs.hive(Route.GATEWAY, place);

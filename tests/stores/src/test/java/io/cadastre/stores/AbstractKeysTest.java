@@ -48,7 +48,7 @@ abstract class AbstractKeysTest extends AbstractMountedBucketTest {
 
   @BeforeEach
   void countRequests() {
-    master.with("cadastre.master.metadata.sync.invalidated.rate", "0");
+    master.caching();
     s3.between(
         (request, store) -> {
           requests.incrementAndGet();

@@ -59,7 +59,7 @@ final class GatewayFixture implements AutoCloseable {
   /** The master and the gateway reach the store with these mount options. */
   GatewayFixture(Path directory, BucketFixture store, Map<String, String> options)
       throws IOException {
-    this(directory, store, options, TestMaster.in(directory.resolve("master")));
+    this(directory, store, options, TestMaster.in(directory.resolve("master")).caching());
   }
 
   /** Starts this master. */

@@ -29,7 +29,7 @@ class SparkStore {
     int files = Integer.parseInt(arguments[2]);
     try (S3Server server = new S3Server();
         HttpFaultProxy proxy = new HttpFaultProxy(server.address());
-        TestMaster master = TestMaster.in(directory).withHttp()) {
+        TestMaster master = TestMaster.in(directory).caching().withHttp()) {
       for (int i = 0; i < partitions * partitions * files; i++) {
         int partition = i / files;
         server.write(

@@ -81,7 +81,8 @@ class StoreChangesTest {
             .withHttp()
             .with(EVENTS + "max.delay", "500ms")
             .with(EVENTS + "sample.interval", "0")
-            .with(EVENTS + "fallback.interval", "-1");
+            // Only events correct the namespace, whatever the state of their source is.
+            .with("cadastre.user.file.metadata.sync.interval", "1d");
     try (ChangingCloud cloud =
         store.startsWith("Azure")
             ? new ChangingContainer(directory, master, () -> now, store.contains("hierarchical"))

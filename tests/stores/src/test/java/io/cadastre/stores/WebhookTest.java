@@ -277,10 +277,7 @@ class WebhookTest {
 
   @Test
   void refusedNotificationsMakeTheSourceFailUntilOneIsAccepted() throws Exception {
-    master
-        .with("cadastre.master.ufs.events.max.delay", "200ms")
-        .with("cadastre.master.ufs.events.fallback.interval", "0")
-        .restart();
+    master.with("cadastre.master.ufs.events.max.delay", "200ms").restart();
     client = master.client();
     bucket.write("d/new", 1);
     String event = event("minio:s3", "some/root/d/new");

@@ -95,7 +95,7 @@ final class Testbed implements AutoCloseable {
           return response;
         });
     master =
-        TestMaster.in(directory.resolve("master"))
+        TestMaster.in(directory.resolve("master")).caching()
             .withInMemoryJournal()
             .withClusterTime(time)
             .withHttp()

@@ -19,7 +19,7 @@ from typing import Iterator, Optional
 from urllib.request import ProxyHandler, build_opener
 
 CALLS = ["table", "partitions", "partition-files"]
-NOT_LOADED, DUE, FRESH = "not loaded", "due", "fresh"
+NOT_LOADED, EXACT, DUE, FRESH = "not loaded", "exact", "due", "fresh"
 
 # Longer than a plan, so that a directory that is read ahead is still fresh when it is listed.
 DUE_SECONDS = 6
@@ -48,7 +48,7 @@ class Master:
         """A table in this state. It waits for one to become due."""
         if state == NOT_LOADED:
             return self.unloaded.pop()
-        if state == FRESH:
+        if state in (EXACT, FRESH):
             return max(self.synced_at, key=self.synced_at.__getitem__)
         oldest = min(self.synced_at, key=self.synced_at.__getitem__)
         time.sleep(max(0.0, self.synced_at[oldest] + DUE_SECONDS - time.monotonic()))
@@ -113,7 +113,7 @@ class Benchmark:
     def plan(self, call: str, state: str, client: Client) -> float:
         table = client.master.table(state) if client.master else "table0000"
         start = time.monotonic()
-        files = client.plan(call, table, DUE_SECONDS if state == DUE else FRESH_SECONDS)
+        files = client.plan(call, table, {EXACT: 0, DUE: DUE_SECONDS}.get(state, FRESH_SECONDS))
         if files != self.options.files:
             sys.exit(f"{client.family}, {client.name} found {files} files of {self.options.files} in {table}")
         if client.master:
@@ -209,7 +209,7 @@ def main() -> None:
     parser.add_argument("--only-clients", default="", help="a regular expression for 'FAMILY NAME'")
     parser.add_argument("--chart", type=Path, help="the SVG file to write")
     options = parser.parse_args()
-    cases = [(call, state) for call in CALLS for state in (NOT_LOADED, DUE, FRESH) if re.search(options.only, f"{call}, {state}")]
+    cases = [(call, state) for call in CALLS for state in (NOT_LOADED, EXACT, DUE, FRESH) if re.search(options.only, f"{call}, {state}")]
     benchmark = Benchmark(options)
     if not cases or not benchmark.clients:
         sys.exit("No case or no client matches. A case is such as 'table, fresh', and a client such as 'Hadoop s3a'.")

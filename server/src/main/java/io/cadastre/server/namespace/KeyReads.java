@@ -265,7 +265,11 @@ final class KeyReads {
       if (WriteLeases.isHeldBelow(view, prefix.directory()) || isBeingChanged(prefix.directory())) {
         return Optional.of(KeyPage.Outcome.WRITING);
       }
-      return syncs.isStale(prefix.mount()) ? Optional.of(KeyPage.Outcome.DUE) : Optional.empty();
+      // No sync could make such a page servable, so it would only add to the forwarded request.
+      boolean neverFresh =
+          syncs.isStale(prefix.mount())
+              || syncs.isExact(view, prefix.directory(), request.getSync());
+      return neverFresh ? Optional.of(KeyPage.Outcome.DUE) : Optional.empty();
     }
 
     /** Whether a change that runs in steps, or whose outcome is unknown, overlaps a subtree. */

@@ -11,6 +11,7 @@ import io.cadastre.client.FeedIterator;
 import io.cadastre.client.FeedOptions;
 import io.cadastre.client.FileOptions;
 import io.cadastre.client.MountOptions;
+import io.cadastre.client.ReadOptions;
 import io.cadastre.core.api.FeedStart;
 import io.cadastre.core.api.proto.ClusterReport;
 import io.cadastre.core.api.proto.JoinClusters;
@@ -97,6 +98,12 @@ class TwoClustersTest {
     join(paris, "paris", london.address());
     await().until(() -> state(paris).equals("CONNECTED"));
     await().until(() -> state(london).equals("CONNECTED"));
+    await().until(() -> !isLondonMissed());
+  }
+
+  private boolean isLondonMissed() {
+    ReadOptions known = ReadOptions.DEFAULT.withSyncIntervalMillis(-1);
+    return !paris.client().exists("/lake", known).served().staleReason().isEmpty();
   }
 
   private void write(String path, long size) {
@@ -353,11 +360,10 @@ class TwoClustersTest {
     await().until(() -> size("file") == 2);
 
     london.kill();
+    await().until(this::isLondonMissed);
     store.write("file", 3);
 
-    await().until(() -> size("file") == 3);
-    store.write("file", 4);
-    assertThat(size("file")).isEqualTo(4);
+    assertThat(size("file")).isEqualTo(3);
   }
 
   @Test

@@ -161,8 +161,8 @@ class AbsentPathTest {
 
   @Test
   void aLaterCheckCountsAlsoWhileNothingIsJournaled() {
-    sync.with("cadastre.master.metadata.sync.mark.delay", "1m");
     start();
+    sync.with("cadastre.master.metadata.sync.mark.delay", "1m").master.restart();
     sync.client.exists("/m/a/b", AN_HOUR);
     long checked = System.nanoTime();
     org.awaitility.Awaitility.await()

@@ -325,12 +325,15 @@ class ExactMountsTest {
     sync.master.kill();
     sync.store.faults().clear();
     last.release();
-    // No background run of the next leader gets as far as the moved file.
-    Gate first = sync.store.faults().on(StoreOperation.STATUS).at("").pause();
+    // The next leader's own run does not get to see that the file has gone.
+    Gate resumed = sync.store.faults().on(StoreOperation.LIST).at("t/z/deep").times(1).pause();
+    if (origin.equals("read")) {
+      resumed.release();
+    }
     sync.master.start();
 
-    await().until(() -> origin.equals("read") || first.hasArrival());
+    await().until(() -> origin.equals("read") || resumed.hasArrival());
     await().untilAsserted(() -> assertThat(files("/m/t/z")).isEmpty());
-    first.release();
+    resumed.release();
   }
 }

@@ -71,6 +71,10 @@ final class HttpExamples {
 
   private void feeds() throws Exception {
     get("/v1/status?path=/m/f&syncInterval=0");
+    // Only the feed of a mount that never expires has a notice.
+    post(
+        "/v1/policies",
+        "{'path':'/m','properties':{'cadastre.user.file.metadata.sync.interval':'-1'}}");
     post("/v1/feeds", "{'path':'/m','maxAge':'1h','maxSize':'1MB'}");
     post("/v1/rename", "{'source':'/m/f','destination':'/m/renamed'}");
     get("/v1/changes?path=/m&from=oldest");

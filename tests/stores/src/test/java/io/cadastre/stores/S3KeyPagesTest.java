@@ -45,6 +45,21 @@ class S3KeyPagesTest extends AbstractKeysTest {
   }
 
   @Test
+  void anExactMountForwardsEveryPageAndSendsNoRequestOfItsOwn() {
+    master.exact();
+    String[] partitions = partitions(2, 1);
+    startWith();
+    load("/m/t/p=000", ALL);
+    int before = requests.get();
+
+    for (String prefix : List.of("", "t/", partitions[0], partitions[1], "absent/")) {
+      assertThat(outcome(prefix)).as(prefix).isEqualTo(Outcome.DUE);
+    }
+
+    assertThat(requests).hasValue(before);
+  }
+
+  @Test
   void aFlatLoadIsServedAcrossItsRangesAndAfterARestart() {
     String[] partitions = partitions(40, 100);
     startWith("", "t/");

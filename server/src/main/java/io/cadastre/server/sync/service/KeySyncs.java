@@ -74,6 +74,10 @@ public final class KeySyncs {
     return !sync.freshness(null).rules().staleReason(mount).isEmpty();
   }
 
+  public boolean isExact(AppliedView view, NamespacePath directory, SyncOptions options) {
+    return sync.choices().choice(view, directory, options).isExact();
+  }
+
   /**
    * Starts the syncs for one page.
    *

@@ -9,6 +9,9 @@ build_engines() { # profile
   ENGINES_CLASS_PATH=$target/classes:$(cat "$target/class-path")
 }
 
+# The jars that PySpark lacks for s3a. Needs `build_engines`.
+s3a_class_path() { tr : '\n' <<<"$ENGINES_CLASS_PATH" | grep -E '/(hadoop-aws|software/amazon|org/reactivestreams|org/wildfly)' | paste -sd :; }
+
 # Runs Java with the engines on the class path, and with the packages open that spark-submit opens.
 java_with_engines() { # the Hadoop client's jar or classes, arguments of java...
   local client=$1 package opens=()

@@ -13,7 +13,7 @@ const WAIT_MILLIS = 1000;
 const SILENT_MILLIS = 20000;
 
 const EVENT_STATES = { failing: 'The source is failing.', unproven: 'No event has arrived yet.' };
-const CAUSES = { read: 'due reads', open: 'opens in Python', change: 'changes', event: 'events', schedule: 'schedules', audit: 'audits', command: 'commands', probe: 'probes' };
+const CAUSES = { read: 'reads', open: 'opens in Python', change: 'changes', event: 'events', schedule: 'schedules', audit: 'audits', command: 'commands', probe: 'probes' };
 
 /** The requests of the open view. They start anew with each view, because the user may have changed. */
 let latest = { isShown: () => false, table: undefined, failure: undefined, request: undefined, millis: 0 };
@@ -52,15 +52,23 @@ function summary(quorum, { table, failure }) {
     h('p', { class: 'small' }, h('span', { class: `dot ${kind}` }), ' ', h('a', { href: '#/cluster', 'data-key': 'cluster' }, visible(text))),
     failure && h('p', { class: 'bad small' }, `Cannot read the mounts: ${visible(failure.message)}`),
     table?.missingMasters?.length > 0 && h('p', { class: 'warn small' }, `The balances lack the counts of ${visible(table.missingMasters.join(', '))}.`),
-    table?.mounts.length === 0 && command('cadastre fs mount --check --sync-interval 1m /lake s3://BUCKET/'));
+    table?.mounts.length === 0 && command('cadastre fs mount --check /lake s3://BUCKET/'));
+}
+
+function intervalCommand(path, interval) {
+  return `cadastre fs update-mount --sync-interval ${interval} ${quoted(path)}`;
 }
 
 function facts({ path, events, options, state }) {
-  const { balance } = state;
+  const { balance, comparisons } = state;
   const sent = Object.entries(balance?.sent ?? {}).sort(([, one], [, other]) => other - one);
   return {
-    'Outside changes': state.sources.length > 0 ? visible(`seen by ${state.sources.join(', ')}`)
-      : [h('span', { class: 'warn' }, 'not seen in loaded directories'), command(`cadastre path-conf set ${quoted(path)} cadastre.user.file.metadata.sync.interval=1m`)],
+    Sync: [state.exact ? 'exact: ' : 'cached: ', state.sources.length > 0 ? visible(state.sources.join(', '))
+      : [h('span', { class: 'warn' }, 'outside changes need a manual sync'), command(intervalCommand(path, '0'))]],
+    Changes: comparisons && `${count(comparisons.changed)} of ${plural(comparisons.total, 'comparison')} found an ${events ? 'unreported ' : ''}outside change`
+      + ` in the last ${span(Date.now() - comparisons.sinceMillis)}`,
+    'A cache': state.exact && comparisons?.avoidableRequests > 0
+      && [`would have saved up to ${plural(comparisons.avoidableRequests, 'request')} for listings and lookups`, command(intervalCommand(path, '1m'))],
     'Last full sync': ago(state.syncedMillis),
     Events: events && [`${count(events.changes)} received, ${count(events.missed)} missed`,
       state.lagMillis !== undefined && h('span', { class: state.lagMillis > 60000 && 'warn' }, `; lag ${span(state.lagMillis)}`),
@@ -85,7 +93,7 @@ function card(mount) {
     h('div', { class: 'halves' },
       h('dl', { class: 'small' }, Object.entries(mount.state ? facts(mount) : {}).filter(([, value]) => value).map(([name, value]) => [h('dt', {}, name), h('dd', {}, value)])),
       balance && h('div', {},
-        h('p', { class: 'total' }, h('b', { class: net(balance) < 0 && 'warn' }, comparison(net(balance))),
+        h('p', { class: 'total' }, h('b', { class: net(balance) < 0 && !mount.state.exact && 'warn' }, comparison(net(balance))),
           h('span', { class: 'soft small' }, ` than with the bare store, in the last ${span(Date.now() - balance.sinceMillis)}`)),
         balanceChart(balance))));
 }

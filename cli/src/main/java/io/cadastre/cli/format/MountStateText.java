@@ -4,11 +4,13 @@ import static io.cadastre.cli.format.SizeText.count;
 
 import io.cadastre.core.api.proto.GatewayInfo;
 import io.cadastre.core.api.proto.MountBalance;
+import io.cadastre.core.api.proto.MountComparisons;
 import io.cadastre.core.api.proto.MountEntry;
 import io.cadastre.core.api.proto.MountEvents;
 import io.cadastre.core.api.proto.MountRequests;
 import io.cadastre.core.api.proto.MountState;
 import io.cadastre.core.api.proto.MountTable;
+import io.cadastre.core.shell.ShellWords;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -25,9 +27,7 @@ public final class MountStateText {
 
   /** What follows the mount on its one line. */
   public static String summary(MountState state) {
-    List<String> parts =
-        new ArrayList<>(
-            List.of("sync: " + (state.getSourcesCount() == 0 ? "manual only" : sources(state))));
+    List<String> parts = new ArrayList<>(List.of(freshness(state)));
     if (state.hasSize()) {
       parts.add(size(state));
     }
@@ -45,12 +45,10 @@ public final class MountStateText {
   public static List<String> details(MountEntry mount, long nowMillis) {
     MountState state = mount.getState();
     List<String> lines = new ArrayList<>();
-    lines.add(
-        row(
-            "sync",
-            state.getSourcesCount() == 0
-                ? "manual only: loaded directories do not show outside changes"
-                : sources(state)));
+    lines.add(row("sync", freshness(state)));
+    if (state.hasComparisons()) {
+      addComparisons(lines, mount, nowMillis);
+    }
     if (state.getSyncedMillis() > 0) {
       lines.add(row("full sync", ago(state.getSyncedMillis(), nowMillis)));
     }
@@ -77,6 +75,41 @@ public final class MountStateText {
     return lines;
   }
 
+  private static void addComparisons(List<String> lines, MountEntry mount, long nowMillis) {
+    MountComparisons comparisons = mount.getState().getComparisons();
+    lines.add(
+        row(
+            "changes",
+            count(comparisons.getChanged())
+                + " of "
+                + counted(comparisons.getTotal(), "comparison")
+                + " found an "
+                + (mount.hasEvents() ? "unreported " : "")
+                + "outside change"
+                + period(comparisons.getSinceMillis(), nowMillis)));
+    if (mount.getState().getExact() && comparisons.getAvoidableRequests() > 0) {
+      lines.add(
+          row(
+              "a cache",
+              "would have saved up to "
+                  + counted(comparisons.getAvoidableRequests(), "request")
+                  + " for listings and lookups: "
+                  + setInterval(mount.getPath(), "1m")));
+    }
+  }
+
+  /** The reads of a mount, and the period that they cover. */
+  public static String served(MountBalance balance, long nowMillis) {
+    return counted(balance.getTotal().getListings(), "listing")
+        + " and "
+        + counted(balance.getTotal().getLookups(), "lookup")
+        + period(balance.getSinceMillis(), nowMillis);
+  }
+
+  private static String period(long sinceMillis, long nowMillis) {
+    return " in the last " + TimeText.elapsed(Math.max(0, nowMillis - sinceMillis));
+  }
+
   private static String delivery(MountEvents events, long nowMillis) {
     return switch (events.getState()) {
       case "unproven" -> "; unproven, because no event has arrived yet";
@@ -100,14 +133,7 @@ public final class MountStateText {
             .map(cause -> cause.getKey() + " " + count(cause.getValue()))
             .collect(Collectors.joining(", "));
     long sent = total.getSentMap().values().stream().mapToLong(Long::longValue).sum();
-    lines.add(
-        row(
-            "served",
-            counted(total.getListings(), "listing")
-                + " and "
-                + counted(total.getLookups(), "lookup")
-                + " in the last "
-                + TimeText.elapsed(Math.max(0, nowMillis - balance.getSinceMillis()))));
+    lines.add(row("served", served(balance, nowMillis)));
     lines.add(row("saved", counted(total.getSaved(), "request") + " (estimated)"));
     lines.add(
         row("sent", counted(sent, "request") + (causes.isEmpty() ? "" : " (" + causes + ")")));
@@ -159,8 +185,17 @@ public final class MountStateText {
                 "The balances are left out, because a master responds slowly; try a longer --timeout");
   }
 
-  private static String sources(MountState state) {
-    return String.join(", ", state.getSourcesList());
+  /** The command that sets the sync interval of a mount. */
+  public static String setInterval(String mount, String interval) {
+    return ShellWords.join(
+        List.of("cadastre", "fs", "update-mount", "--sync-interval", interval, mount));
+  }
+
+  private static String freshness(MountState state) {
+    return (state.getExact() ? "exact: " : "cached: ")
+        + (state.getSourcesCount() == 0
+            ? "outside changes need a manual sync"
+            : String.join(", ", state.getSourcesList()));
   }
 
   private static String size(MountState state) {

@@ -13,7 +13,6 @@ import io.cadastre.client.MountOptions;
 import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.api.proto.MountEntry;
 import io.cadastre.core.config.BareNumbers;
-import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.Json;
@@ -35,6 +34,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Mount a store at a path, read-only unless --writable is given. Without"
           + " parameters, show the mount table.",
+      "A mount is exact unless you choose a cache: each read checks the store.",
       "Pass a secret as a reference that the masters resolve: --option"
           + " NAME=env:VARIABLE or NAME=file:PATH."
     })
@@ -55,13 +55,7 @@ public final class MountCommand extends ClusterCommand {
       description = "Store option; may be repeated.")
   private Map<String, String> options = Map.of();
 
-  @Option(
-      names = "--sync-interval",
-      paramLabel = "DURATION",
-      description =
-          "Sync a path with the store on access if its last sync is older than this: 0"
-              + " always, -1 never. Saved as a setting of PATH; see path-conf.")
-  private String interval;
+  @Mixin private SyncIntervalOption interval;
 
   @Option(
       names = "--owner",
@@ -107,19 +101,15 @@ public final class MountCommand extends ClusterCommand {
     if ((path == null) != (storeUri == null)) {
       throw CliFailure.usage("Missing STORE-URI; expected: mount PATH STORE-URI");
     }
-    boolean hasValues = Stream.of(access, interval, owner, group, mode).anyMatch(Objects::nonNull);
+    boolean hasValues =
+        interval.isGiven() || Stream.of(access, owner, group, mode).anyMatch(Objects::nonNull);
     if (path == null && (hasValues || shared || checkFirst || !options.isEmpty())) {
       throw CliFailure.usage("Missing PATH and STORE-URI; expected: mount PATH STORE-URI");
     }
     if (checks.areGiven() && !checkFirst) {
       throw CliFailure.usage("--test-writes and --test-user need --check");
     }
-    if (interval != null) {
-      ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL.parse(interval, "--sync-interval");
-      ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL
-          .warning(interval, "--sync-interval")
-          .ifPresent(output()::warn);
-    }
+    interval.check(output());
   }
 
   @Override
@@ -155,29 +145,6 @@ public final class MountCommand extends ClusterCommand {
     }
   }
 
-  /** After the mount, so that a refused mount leaves the policy of its path as it was. */
-  private void setInterval(MetadataClient client) {
-    String key = ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL.name();
-    try {
-      client.setPolicy(path.toString(), Map.of(key, interval));
-    } catch (MetadataException e) {
-      throw e.with(
-          "hint",
-          "the store is mounted; set the interval with `"
-              + MountText.setInterval(path, interval)
-              + "`");
-    }
-  }
-
-  /** The mount has succeeded, so a failure to read its policy does not fail the command. */
-  private String freshness(MetadataClient client) {
-    try {
-      return MountText.freshness(path, options, client.effectivePolicy(path.toString()).value());
-    } catch (MetadataException e) {
-      return path + " is mounted, but its sync settings cannot be read: " + e.getMessage();
-    }
-  }
-
   /** NOT_FOUND can also mean that the store lacks its path. */
   private boolean isParentMissing(MetadataClient client) {
     return !path.isRoot() && !client.exists(path.parent().toString()).value();
@@ -208,10 +175,8 @@ public final class MountCommand extends ClusterCommand {
     if (!listers.isEmpty() && !json()) {
       output().note(output().name(listers));
     }
-    if (interval != null) {
-      setInterval(client);
-    }
-    String freshness = freshness(client);
+    interval.apply(client, path);
+    String freshness = MountText.freshness(client, path);
     if (json()) {
       output()
           .json(

@@ -1,23 +1,19 @@
 package io.cadastre.cli.mount;
 
 import io.cadastre.cli.format.ListingFormat;
-import io.cadastre.core.api.proto.EffectiveProperties;
+import io.cadastre.cli.format.MountStateText;
+import io.cadastre.client.MetadataClient;
 import io.cadastre.core.api.proto.EffectiveProperty;
 import io.cadastre.core.api.proto.MountEntry;
 import io.cadastre.core.api.proto.MountOption;
-import io.cadastre.core.config.ConfigKey;
-import io.cadastre.core.config.ConfigKeys;
+import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
-import io.cadastre.core.shell.ShellWords;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 
-/** The lines that `mount` prints. */
+/** The lines that the commands for mounts print. */
 final class MountText {
-  private static final ConfigKey<Duration> INTERVAL = ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL;
+  /** The origin of an effective value that nobody has set. */
+  static final String DEFAULT_ORIGIN = "master: default";
 
   private MountText() {}
 
@@ -40,49 +36,38 @@ final class MountText {
     return line.toString();
   }
 
-  /** How a new mount learns of changes that other programs make in its store. */
-  static String freshness(
-      NamespacePath path, Map<String, String> options, EffectiveProperties policy) {
-    List<String> ways = new ArrayList<>();
-    if (options.entrySet().stream().anyMatch(MountText::turnsEventsOn)) {
-      ways.add("from the store's events");
+  /**
+   * Whether a mount is exact or caches, and why, as the master has decided. The mount has been
+   * changed already, so a failure to read that does not fail the command.
+   */
+  static String freshness(MetadataClient client, NamespacePath path) {
+    try {
+      return freshness(
+          path,
+          client.effectivePolicy(path.toString()).value().getPropertiesList().stream()
+              .filter(property -> property.getKey().equals(SyncIntervalOption.KEY.name()))
+              .findFirst()
+              .orElseThrow());
+    } catch (MetadataException e) {
+      return path + " is mounted, but its sync settings cannot be read: " + e.getMessage();
     }
-    unlessNever(policy, INTERVAL)
-        .map(
-            interval ->
-                INTERVAL.parse(interval, "policy").isZero()
-                    ? "on every access"
-                    : "on access, if the last sync is older than " + interval)
-        .ifPresent(ways::add);
-    unlessNever(policy, ConfigKeys.USER_FILE_METADATA_SYNC_SCHEDULE)
-        .ifPresent(schedule -> ways.add("by a full sync every " + schedule));
-    if (!ways.isEmpty()) {
-      return path + " detects external changes " + String.join(", and ", ways) + ".";
+  }
+
+  private static String freshness(NamespacePath path, EffectiveProperty interval) {
+    Duration age = SyncIntervalOption.KEY.parse(interval.getValue(), interval.getOrigin());
+    String reason = " (" + interval.getOrigin() + ").";
+    if (age.isNegative()) {
+      return path + " caches metadata until a change is reported or synced" + reason;
+    }
+    if (!age.isZero()) {
+      return path + " caches metadata for up to " + interval.getValue() + reason;
     }
     return path
-        + " detects external changes to loaded paths only when you run `cadastre fs"
-        + " load-metadata -R -F`; to sync on access, run `"
-        + setInterval(path, "1m")
-        + "`.";
-  }
-
-  /** The command that sets the sync interval of a path. */
-  static String setInterval(NamespacePath path, String interval) {
-    return ShellWords.join(
-        List.of("cadastre", "path-conf", "set", path.toString(), INTERVAL.name() + "=" + interval));
-  }
-
-  private static boolean turnsEventsOn(Map.Entry<String, String> option) {
-    return option.getKey().endsWith(".events.queue")
-        || option.getKey().endsWith(".events.secret")
-        || (option.getKey().endsWith(".events") && Boolean.parseBoolean(option.getValue().strip()));
-  }
-
-  private static Optional<String> unlessNever(EffectiveProperties policy, ConfigKey<Duration> key) {
-    return policy.getPropertiesList().stream()
-        .filter(property -> property.getKey().equals(key.name()))
-        .map(EffectiveProperty::getValue)
-        .filter(value -> !key.parse(value, "policy").isNegative())
-        .findFirst();
+        + " is exact: each read checks the store"
+        + (interval.getOrigin().equals(DEFAULT_ORIGIN)
+            ? ". A cache needs working store events, or `"
+                + MountStateText.setInterval(path.toString(), "1m")
+                + "`."
+            : reason);
   }
 }

@@ -21,7 +21,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "mounts",
     description = {
-      "Show each mount with its sync settings, its size, and the requests that it has saved and sent.",
+      "Show whether each mount is exact or caches, its size, and the requests that it has saved and sent."
+          + " The details say how often its comparisons have found an outside change.",
       "Prints the details on a terminal, and otherwise one line for each mount."
     })
 public final class MountsCommand extends ClusterCommand {

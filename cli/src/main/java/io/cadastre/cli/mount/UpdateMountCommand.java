@@ -19,6 +19,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -29,6 +30,8 @@ public final class UpdateMountCommand extends ClusterCommand {
   private static final String QUEUE = "s3.events.queue";
 
   @ArgGroup private MountAccess access;
+
+  @Mixin private SyncIntervalOption interval;
 
   @Option(
       names = "--option",
@@ -69,17 +72,24 @@ public final class UpdateMountCommand extends ClusterCommand {
   @Override
   protected void check() {
     BareNumbers.storeOptionWarnings(options).forEach(output()::warn);
-    if (all && (path != null || !activate || acceptRoot || !options.isEmpty())) {
+    interval.check(output());
+    if (all
+        && (path != null || !activate || acceptRoot || !options.isEmpty() || interval.isGiven())) {
       throw CliFailure.usage(
           "--all replaces PATH, and can be combined only with --activate and --writable");
     }
     if (path == null && !all) {
       throw CliFailure.usage("Missing PATH of the mount point; pass a path, or --activate --all");
     }
-    if (access == null && options.isEmpty() && removed.isEmpty() && !acceptRoot && !activate) {
+    if (access == null
+        && options.isEmpty()
+        && removed.isEmpty()
+        && !acceptRoot
+        && !activate
+        && !interval.isGiven()) {
       throw CliFailure.usage(
           "Nothing to change; expected --writable, --read-only, --option, --remove-option,"
-              + " --accept-root or --activate");
+              + " --sync-interval, --accept-root or --activate");
     }
   }
 
@@ -106,7 +116,7 @@ public final class UpdateMountCommand extends ClusterCommand {
                 " has no webhook, because the store sends its events to the original cluster. Give it its"
                     + " own with --option "
                     + option
-                    + "=file:PATH, or set a sync interval"));
+                    + "=file:PATH"));
     return exit;
   }
 
@@ -145,7 +155,11 @@ public final class UpdateMountCommand extends ClusterCommand {
     }
     if (!all) {
       apply(client, path.toString(), changes);
+      interval.apply(client, path);
       if (!json()) {
+        if (interval.isGiven()) {
+          output().note(output().name(MountText.freshness(client, path)));
+        }
         WebhookText.print(client, address(), path, options, output());
       }
       return ExitCodes.OK;

@@ -14,6 +14,7 @@ import picocli.CommandLine.Command;
   QuorumReplaceCommand.class,
   QuorumPromoteCommand.class,
   QuorumDemoteCommand.class,
+  QuorumCheckUpgradeCommand.class,
   QuorumFinalizeUpgradeCommand.class,
   QuorumRepairTimeCommand.class,
   QuorumRecoverCommand.class

@@ -115,6 +115,6 @@ public interface StoreKeys {
       key("cadastre.master.balance.window", DurationType.between("3s", "7d"))
           .defaultValue("1h")
           .doc(
-              "The period that a mount's balance of requests covers. A mount that has cost more than"
-                  + " it saved in this period causes a warning. Use the same value on every master.");
+              "The period that a mount's balance of requests covers. A mount that caches causes a"
+                  + " warning if it has cost more than it saved in this period. Use the same value on every master.");
 }

@@ -4,6 +4,7 @@ import io.cadastre.core.api.proto.GatewayInfo;
 import io.cadastre.core.api.proto.MountBalance;
 import io.cadastre.core.api.proto.MountCheck;
 import io.cadastre.core.api.proto.MountCheckReport;
+import io.cadastre.core.api.proto.MountComparisons;
 import io.cadastre.core.api.proto.MountEntry;
 import io.cadastre.core.api.proto.MountEvents;
 import io.cadastre.core.api.proto.MountOption;
@@ -66,7 +67,7 @@ public final class MountJson {
   }
 
   private static Json of(MountState state) {
-    Json json = Json.object().put("sources", state.getSourcesList());
+    Json json = Json.object().put("exact", state.getExact()).put("sources", state.getSourcesList());
     if (state.hasSize()) {
       json.put("files", state.getSize().getFiles())
           .put("directories", state.getSize().getDirectories())
@@ -76,7 +77,18 @@ public final class MountJson {
     if (state.hasLagMillis()) {
       json.put("lagMillis", state.getLagMillis());
     }
+    if (state.hasComparisons()) {
+      json.put("comparisons", of(state.getComparisons()));
+    }
     return state.hasBalance() ? json.put("balance", of(state.getBalance())) : json;
+  }
+
+  private static Json of(MountComparisons comparisons) {
+    return Json.object()
+        .time("since", comparisons.getSinceMillis())
+        .put("total", comparisons.getTotal())
+        .put("changed", comparisons.getChanged())
+        .put("avoidableRequests", comparisons.getAvoidableRequests());
   }
 
   private static Json of(MountBalance balance) {

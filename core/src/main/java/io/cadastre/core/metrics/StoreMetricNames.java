@@ -61,7 +61,7 @@ public interface StoreMetricNames {
           .counter("cadastre.mount.sent.requests", "mount", "cause")
           .unit("requests")
           .advice(
-              "Summed over all masters, it should stay below the saved requests. Count the cause `change` only for a bucket.")
+              "On a mount that caches, its sum over all masters should stay below the saved requests. Count the cause `change` only for a bucket.")
           .help(
               "Requests to the mount's store: those of this master, and with the cause `open` the additional lookups of clients.");
 
@@ -82,9 +82,9 @@ public interface StoreMetricNames {
           .gauge("cadastre.mount.sync.sources", "mount")
           .unit("settings")
           .advice(
-              "At 0, only a manual sync shows what other programs have changed in loaded directories.")
+              "At 0, the mount caches without expiry, so only a manual sync shows outside changes.")
           .help(
-              "Ways in which the mount learns of outside changes: events, schedule, interval, load type, policies below it.");
+              "Ways in which the mount learns of outside changes: exact reads, events, schedule, interval, load type, policies below it.");
 
   MetricGroup STORES = new MetricGroup("Stores");
   MetricName UFS_MICROS =

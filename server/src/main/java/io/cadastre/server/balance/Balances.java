@@ -3,6 +3,7 @@ package io.cadastre.server.balance;
 import io.cadastre.core.api.proto.GatewayInfo;
 import io.cadastre.core.api.proto.MemberCounts;
 import io.cadastre.core.api.proto.MountBalance;
+import io.cadastre.core.api.proto.MountComparisons;
 import io.cadastre.core.api.proto.MountRequests;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.ufs.spi.RequestCause;
@@ -71,16 +72,30 @@ public final class Balances {
     return byMount.getOrDefault(mountId, List.of());
   }
 
-  /**
-   * @param bucket whether the mount is credited for its changes, so that their requests are a cost
-   */
-  public MountBalance of(long mountId, NamespacePath path, boolean bucket) {
+  /** Since when all members have counted for a mount. */
+  private long observedMillis(long mountId) {
     long mounted =
         countsOf(mountId).stream()
             .mapToLong(MemberCounts.Mount::getSinceMillis)
             .min()
             .orElse(nowMillis);
-    long observed = Math.min(nowMillis, Math.max(startedMillis, mounted));
+    return Math.min(nowMillis, Math.max(startedMillis, mounted));
+  }
+
+  public MountComparisons comparisons(long mountId) {
+    return Comparisons.sum(
+        countsOf(mountId).stream().flatMap(part -> part.getComparisonsList().stream()).toList(),
+        observedMillis(mountId),
+        nowMillis);
+  }
+
+  /**
+   * @param bucket whether the mount is credited for its changes, so that their requests are a cost
+   * @param exact whether the mount is exact. It is then not meant to save requests, and gets no
+   *     warning
+   */
+  public MountBalance of(long mountId, NamespacePath path, boolean bucket, boolean exact) {
+    long observed = observedMillis(mountId);
     long since = Math.max(observed, window.startAt(nowMillis));
     long first = window.periodOf(since);
     long[] saved = new long[(int) ((nowMillis - first) / window.periodMillis()) + 1];
@@ -109,7 +124,9 @@ public final class Balances {
         .addAllSavedByPeriod(LongStream.of(saved).boxed().toList())
         .addAllCostByPeriod(LongStream.of(cost).boxed().toList())
         .setWarning(
-            conclusive ? WasteRule.warning(path, total.build(), window, bucket).orElse("") : "")
+            conclusive && !exact
+                ? WasteRule.warning(path, total.build(), window, bucket).orElse("")
+                : "")
         .build();
   }
 

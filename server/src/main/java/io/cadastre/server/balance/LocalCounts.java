@@ -80,6 +80,11 @@ public final class LocalCounts {
             mount.mountId(), id -> new MountCounts(mount, metrics, time.wallMillis()));
   }
 
+  /** Counts a sync; see {@link io.cadastre.server.sync.queue.ComparisonListener}. */
+  public void compared(MountPoint mount, boolean changed, long avoidableRequests) {
+    of(mount).comparisons().add(time.wallMillis(), changed, avoidableRequests);
+  }
+
   /** Starts the counts of new mounts, and drops those of removed ones. */
   public synchronized void follow(MountTable table) {
     for (MountCounts counts : List.copyOf(mounts.values())) {

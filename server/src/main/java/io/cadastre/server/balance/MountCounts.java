@@ -18,8 +18,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
 /**
- * What this master has served from one mount and sent to its store. Counting takes no lock.
- * Thread-safe.
+ * What this master has served from one mount and sent to its store. Counting a read or a request
+ * takes no lock. Thread-safe.
  */
 public final class MountCounts {
   private static final String LISTING = "listing";
@@ -31,6 +31,7 @@ public final class MountCounts {
   private final Count lookups;
   private final Count saved;
   private final Map<RequestCause, Count> sent = new EnumMap<>(RequestCause.class);
+  private final Comparisons comparisons = new Comparisons();
 
   // Guarded by this.
   private final Deque<Ended> ended = new ArrayDeque<>();
@@ -89,6 +90,10 @@ public final class MountCounts {
     return mount;
   }
 
+  Comparisons comparisons() {
+    return comparisons;
+  }
+
   void lookup(long bareRequests) {
     lookups.add(1);
     saved.add(bareRequests);
@@ -123,6 +128,7 @@ public final class MountCounts {
         MemberCounts.Mount.newBuilder()
             .setMountId(mount.mountId())
             .setSinceMillis(sinceMillis)
+            .addAllComparisons(comparisons.report())
             .addAllPeriods(ended.stream().map(Ended::parse).toList());
     period(periodStartMillis, false).ifPresent(report::addPeriods);
     return report;

@@ -12,9 +12,12 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 
-/** Decides whether a mount has cost more than it saved, and names the cause and the remedy. */
+/**
+ * Decides whether a mount that caches has cost more than it saved, and names the cause and the
+ * remedy.
+ */
 final class WasteRule {
-  /** Smaller deficits are noise, such as the periodic check of a bucket at interval 0. */
+  /** Smaller deficits are noise, such as the periodic check of a bucket. */
   private static final long MIN_DEFICIT = 100;
 
   private static final int MIN_DEFICIT_PERCENT = 10;

@@ -1,6 +1,7 @@
 /**
  * Each mount's balance: the requests that its reads have saved the store, against those that the
- * masters have sent to it. docs/concepts/balance.md describes the method.
+ * masters have sent to it, and what its comparisons have found. docs/concepts/balance.md describes
+ * the method.
  *
  * <p>Start with {@link io.cadastre.server.balance.ServedReads}, which estimates the saved requests.
  * Each master keeps its own {@link io.cadastre.server.balance.LocalCounts} in memory, and {@link

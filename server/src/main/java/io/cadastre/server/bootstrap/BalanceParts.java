@@ -6,12 +6,11 @@ import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.time.TimeSource;
 import io.cadastre.server.balance.ClusterCounts;
 import io.cadastre.server.balance.LocalCounts;
-import io.cadastre.server.balance.WasteWatch;
 import io.cadastre.server.balance.Window;
 import io.cadastre.server.rpc.TopLinks;
 
 /** Wires the counts behind the mounts' balances. */
-record BalanceParts(LocalCounts own, ClusterCounts all, WasteWatch watch) {
+record BalanceParts(LocalCounts own, ClusterCounts all) {
   static BalanceParts of(
       Configuration configuration, StorageParts storage, TopLinks peers, Metrics metrics) {
     LocalCounts own =
@@ -21,7 +20,6 @@ record BalanceParts(LocalCounts own, ClusterCounts all, WasteWatch watch) {
             new Window(configuration.get(ConfigKeys.BALANCE_WINDOW)),
             metrics,
             TimeSource.system());
-    ClusterCounts all = new ClusterCounts(own, peers::names, peers::counts);
-    return new BalanceParts(own, all, new WasteWatch(all));
+    return new BalanceParts(own, new ClusterCounts(own, peers::names, peers::counts));
   }
 }

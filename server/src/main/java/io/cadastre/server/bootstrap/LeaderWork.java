@@ -103,7 +103,7 @@ final class LeaderWork {
             ufs.mounted()::concurrency,
             balances.own()::lagging,
             metrics),
-        balances.watch(),
+        syncs.waste(),
         new MarkFlusher(syncs.sync(), configuration.get(ConfigKeys.SYNC_MARK_DELAY).toMillis()),
         syncs.tasks(),
         syncs.trees(),

@@ -208,7 +208,14 @@ public final class MasterServer implements AutoCloseable {
           ChangeParts.of(configuration, following.cache(), ufs, executors, failpoints);
       SyncParts syncs =
           SyncParts.of(
-              configuration, ufs, changes, executors, metrics, disk::checkWrite, failpoints);
+              configuration,
+              ufs,
+              changes,
+              balances,
+              executors,
+              metrics,
+              disk::checkWrite,
+              failpoints);
       syncs.follow(journal);
       checkpoints =
           opened.add(
@@ -222,7 +229,7 @@ public final class MasterServer implements AutoCloseable {
       opened.add(epochs.watch());
       audit = opened.add(audit(configuration, name));
       fitness = opened.add(fitness(configuration, following, parts));
-      status = status(configuration, name, parts.formatLevel());
+      status = status(configuration, name, parts.formatLevel(), syncs);
       formats = new MemberFormats(others, parts.formatLevel(), status::uptimeMillis);
       raiser = raiser(configuration, parts);
       haltIfDifferent(name, fatal);
@@ -404,7 +411,8 @@ public final class MasterServer implements AutoCloseable {
     }
   }
 
-  private MasterStatus status(Configuration configuration, String name, int formatLevel) {
+  private MasterStatus status(
+      Configuration configuration, String name, int formatLevel, SyncParts syncs) {
     return new MasterStatus(
         storage.clusterId(),
         storage.groupId(),
@@ -422,7 +430,7 @@ public final class MasterServer implements AutoCloseable {
         groups,
         backups,
         epochs,
-        balances.watch());
+        syncs.waste());
   }
 
   private void haltToOpenAgain(String reason) {

@@ -8,6 +8,7 @@ import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.time.TimeSource;
 import io.cadastre.journal.raft.Journal;
+import io.cadastre.server.balance.WasteWatch;
 import io.cadastre.server.namespace.upkeep.TreeChanger;
 import io.cadastre.server.sync.event.Webhooks;
 import io.cadastre.server.sync.pool.ListingsAhead;
@@ -31,7 +32,8 @@ record SyncParts(
     SyncTasks tasks,
     TreeChanger trees,
     SyncSchedules schedules,
-    Webhooks webhooks) {
+    Webhooks webhooks,
+    WasteWatch waste) {
   /** The mounts' own limits apply first. A thread exists only while it is needed. */
   private static final int INVALIDATED_THREADS = 512;
 
@@ -48,6 +50,7 @@ record SyncParts(
       Configuration configuration,
       UfsParts ufs,
       ChangeParts changes,
+      BalanceParts balances,
       MasterExecutors executors,
       Metrics metrics,
       Runnable admission,
@@ -61,6 +64,7 @@ record SyncParts(
             settings(configuration, ufs.spillDirectory(), metrics),
             pools,
             metrics,
+            balances.own()::compared,
             admission,
             failpoints);
     int running = configuration.get(ConfigKeys.SYNC_TASKS_RUNNING);
@@ -72,7 +76,8 @@ record SyncParts(
             new TreeChanger.Parts(changes.transactions(), changes.resolver(), ufs.access(), sync),
             pools.pace()::givesWay),
         new SyncSchedules(sync, running, metrics),
-        new Webhooks(MemoryGauges.pool(configuration, MemoryBound.WEBHOOK_CHANGES, metrics)));
+        new Webhooks(MemoryGauges.pool(configuration, MemoryBound.WEBHOOK_CHANGES, metrics)),
+        new WasteWatch(balances.all(), sync.choices()));
   }
 
   private static SyncSettings settings(

@@ -12,6 +12,7 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.EventRows;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -39,27 +40,48 @@ public final class SyncSources {
     return mounts;
   }
 
+  /** An inactive mount never checks its store. */
+  public boolean isExact(AppliedView view, MountPoint mount) {
+    return !mount.inactive() && choices.choice(view, mount.path()).isExact();
+  }
+
   /** All sources of a mount, including those that cover only new files or only some subtrees. */
   public List<String> of(AppliedView view, MountPoint mount) {
     List<String> sources = new ArrayList<>(describe(view, mount, mount.path()).getSourcesList());
-    if (mount.inactive() || choices.choice(view, mount.path()).isExact()) {
+    if (mount.inactive()) {
+      return sources;
+    }
+    if (isExact(view, mount)) {
+      long cached = subtrees(view, mount, path -> beginsCache(view, path));
+      if (cached > 0) {
+        String exception = cached == 1 ? "1 subtree that caches" : cached + " subtrees that cache";
+        sources.add(sources.remove(sources.size() - 1) + ", except in " + exception);
+      }
       return sources;
     }
     if (choices.loadType(view, mount.path(), SyncOptions.getDefaultInstance()) == LoadType.ALWAYS) {
       sources.add("the load type ALWAYS (new files only)");
     }
-    long subtrees =
-        view.policies().under(mount.path()).keySet().stream()
-            .filter(path -> !path.equals(mount.path()) && syncsItself(view, path))
-            .filter(
-                path ->
-                    view.mounts().resolve(path).orElseThrow().mount().mountId() == mount.mountId())
-            .count();
+    long subtrees = subtrees(view, mount, path -> syncsItself(view, path));
     if (subtrees > 0) {
       sources.add(
           subtrees == 1 ? "the policy of 1 subtree" : "the policies of " + subtrees + " subtrees");
     }
     return sources;
+  }
+
+  /** Counts the matching paths with a policy in a mount, other than its mount point. */
+  private static long subtrees(
+      AppliedView view, MountPoint mount, Predicate<NamespacePath> matches) {
+    return view.policies().under(mount.path()).keySet().stream()
+        .filter(path -> !path.equals(mount.path()) && matches.test(path))
+        .filter(
+            path -> view.mounts().resolve(path).orElseThrow().mount().mountId() == mount.mountId())
+        .count();
+  }
+
+  private boolean beginsCache(AppliedView view, NamespacePath path) {
+    return !choices.choice(view, path).isExact() && choices.choice(view, path.parent()).isExact();
   }
 
   /** Whether a policy syncs its path more often than the parent. */

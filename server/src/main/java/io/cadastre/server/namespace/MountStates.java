@@ -99,7 +99,11 @@ public final class MountStates {
     Freshness freshness = sync.freshness(pass.leadership());
     for (MountEntry.Builder entry : table.getMountsBuilderList()) {
       MountPoint mount = view.mounts().byId(entry.getMountId()).orElseThrow();
-      MountState.Builder state = entry.getStateBuilder().addAllSources(sources.of(view, mount));
+      MountState.Builder state =
+          entry
+              .getStateBuilder()
+              .setExact(sources.isExact(view, mount))
+              .addAllSources(sources.of(view, mount));
       size(view, mount.path(), caller).ifPresent(state::setSize);
       freshness
           .rules()
@@ -122,11 +126,13 @@ public final class MountStates {
       MountState.Builder state =
           entry
               .getStateBuilder()
+              .setComparisons(balances.comparisons(entry.getMountId()))
               .setBalance(
                   balances.of(
                       entry.getMountId(),
                       NamespacePath.of(entry.getPath()),
-                      entry.getStoreKind() == MountEntry.StoreKind.OBJECT_STORE));
+                      entry.getStoreKind() == MountEntry.StoreKind.OBJECT_STORE,
+                      entry.getState().getExact()));
       balances.lagMillis(entry.getMountId()).ifPresent(state::setLagMillis);
     }
   }

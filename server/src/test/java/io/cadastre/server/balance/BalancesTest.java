@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cadastre.core.api.proto.GatewayInfo;
 import io.cadastre.core.api.proto.MemberCounts;
 import io.cadastre.core.api.proto.MountBalance;
+import io.cadastre.core.api.proto.MountComparisons;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountTable;
@@ -72,7 +73,7 @@ class BalancesTest {
   }
 
   private MountBalance balance() {
-    return cluster.collect().join().of(LAKE.mountId(), LAKE.path(), false);
+    return cluster.collect().join().of(LAKE.mountId(), LAKE.path(), false, false);
   }
 
   @Test
@@ -116,6 +117,44 @@ class BalancesTest {
     } else {
       assertThat(balance().getWarning()).contains("In the last 1h", "/lake", advice);
     }
+  }
+
+  private MountComparisons comparisons() {
+    return cluster.collect().join().comparisons(LAKE.mountId());
+  }
+
+  @Test
+  void theComparisonsOfAllLeadersCountForADay() {
+    leader.compared(LAKE, true, 0);
+    pass(12 * 60);
+    follower.compared(LAKE, false, 7);
+    follower.compared(LAKE, false, 1);
+    pass(12 * 60);
+    assertThat(comparisons())
+        .isEqualTo(
+            MountComparisons.newBuilder()
+                .setSinceMillis(time.wallMillis() - 24 * HOUR.toMillis())
+                .setTotal(3)
+                .setChanged(1)
+                .setAvoidableRequests(8)
+                .build());
+
+    pass(24);
+    assertThat(comparisons().getTotal()).isEqualTo(2);
+    assertThat(comparisons().getChanged()).isZero();
+  }
+
+  @Test
+  void afterARestartThePeriodOfTheComparisonsContainsAllThatItCounts() {
+    leader.compared(LAKE, true, 0);
+    pass(50);
+    long shortlyBefore = time.wallMillis();
+    leader.compared(LAKE, false, 1);
+    pass(5);
+    start("m2", "group");
+
+    assertThat(comparisons().getTotal()).isEqualTo(1);
+    assertThat(comparisons().getSinceMillis()).isEqualTo(shortlyBefore);
   }
 
   @Test
@@ -165,7 +204,7 @@ class BalancesTest {
     calls.get(0).complete(follower.report());
     assertThat(first).isCompleted();
     calls.get(1).complete(follower.report());
-    assertThat(second.join().of(LAKE.mountId(), LAKE.path(), false).getTotal().getLookups())
+    assertThat(second.join().of(LAKE.mountId(), LAKE.path(), false, false).getTotal().getLookups())
         .isEqualTo(1);
     assertThat(calls).hasSize(2);
   }
@@ -202,7 +241,7 @@ class BalancesTest {
 
   @Test
   void healthWarnsOfACostThatOnlyAFollowerHasCounted() throws InterruptedException {
-    WasteWatch watch = new WasteWatch(cluster);
+    WasteWatch watch = new WasteWatch(cluster, null);
     pass(59);
     IntStream.range(0, 200).forEach(unused -> follower.of(LAKE).sent(RequestCause.OPEN));
     watch.check(List.of(LAKE));

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What each kind of read adds to a mount's balance, and how a master reports the mount's state. */
 class MountStateTest {
+  private static final String INTERVAL = "cadastre.user.file.metadata.sync.interval";
   private static final String SCHEDULE = "cadastre.user.file.metadata.sync.schedule";
 
   @TempDir Path directory;
@@ -100,7 +101,7 @@ class MountStateTest {
     assertThat(savedBy(() -> list("/lake/d1", ListOptions.DEFAULT))).isEqualTo(1);
     assertThat(savedBy(() -> list("/lake/big", ListOptions.DEFAULT))).isEqualTo(3);
     assertThat(savedBy(() -> list("/lake/big", ListOptions.DEFAULT)))
-        .as("when it is fresh")
+        .as("when it is loaded")
         .isEqualTo(3);
     assertThat(savedBy(() -> list("/", ListOptions.DEFAULT.withRecursive(true)))).isEqualTo(42 + 2);
     assertThat(savedBy(() -> list("/lake", ListOptions.DEFAULT.withRecursive(true).withLimit(10))))
@@ -184,21 +185,29 @@ class MountStateTest {
     assertThat(shell.run("fs", "mounts").out().lines())
         .singleElement()
         .asString()
-        .endsWith("[sync: manual only; 0 files, 0 bytes loaded so far; requests saved 0, cost 0]");
+        .endsWith(
+            "[exact: a sync on every access; 0 files, 0 bytes loaded so far; requests saved 0, cost 0]");
+    client.setPolicy("/lake/d1", Map.of(SCHEDULE, "1d"));
+    assertThat(shell.run("fs", "mounts").out())
+        .contains("every access, except in 1 subtree that caches;");
+    client.unsetPolicy("/lake/d1", List.of());
+    client.setPolicy("/lake", Map.of(INTERVAL, "-1"));
+    assertThat(shell.run("fs", "mounts").out())
+        .contains("[cached: outside changes need a manual sync;");
 
     shell.run("fs", "load-metadata", "-R", "-F", "/lake").succeeds();
-    client.setPolicy("/lake", Map.of("cadastre.user.file.metadata.sync.interval", "1h"));
+    client.setPolicy("/lake", Map.of(INTERVAL, "1h"));
     client.setPolicy("/lake/d1", Map.of(SCHEDULE, "1d"));
     client.getStatus("/lake/d2/f");
     assertThat(shell.run("fs", "mounts", "-l").out())
         .contains(
-            "a sync interval of 1h, the policy of 1 subtree",
+            "cached: a sync interval of 1h, the policy of 1 subtree",
             "full sync",
             "2,540 files",
             "0 listings and 1 lookup",
             "(command ",
             "more than with the bare store")
-        .doesNotContain("loaded so far");
+        .doesNotContain("loaded so far", "would have saved");
     await()
         .untilAsserted(
             () ->
@@ -225,7 +234,7 @@ class MountStateTest {
   }
 
   @Test
-  void aWastefulScheduleRaisesAWarningThatKeepsTheExitCodeAndEndsWithTheSchedule() {
+  void aWastefulScheduleRaisesAWarningThatKeepsTheExitCodeAndEndsWhenTheMountIsExact() {
     start("6s");
     client.setPolicy("/lake", Map.of(SCHEDULE, "1s"));
 
@@ -234,7 +243,12 @@ class MountStateTest {
             () ->
                 assertThat(shell.run("health", "--json").succeeds().out())
                     .contains("MOUNT_WASTEFUL", "/lake", "a sync schedule. Lengthen it"));
-    client.unsetPolicy("/lake", List.of());
+    assertThat(state(0).getBalance().getWarning()).contains("a sync schedule");
+
+    // The schedule keeps running.
+    client.setPolicy("/lake", Map.of(INTERVAL, "0"));
+    assertThat(state(0).getBalance().getWarning()).isEmpty();
     await().until(() -> !shell.run("health", "--json").out().contains("MOUNT_WASTEFUL"));
+    assertThat(state(0).getBalance().getCost()).isGreaterThan(100);
   }
 }

@@ -238,31 +238,6 @@ final class FamiliarCommandsTest extends CommandsAgainstMaster {
   }
 
   @Test
-  void mountTakesASyncIntervalAndSaysHowItLearnsOfChanges() throws IOException {
-    Path store = Files.createDirectory(directory.resolve("fresh"));
-    String uri = store.toUri().toString();
-
-    tryFs("mount", "--sync-interval", "soon", "/fresh", uri).refuses(2, "--sync-interval", "soon");
-    assertThat(fs("mount", "/fresh", uri).err())
-        .hasLineCount(1)
-        .contains("only when you run `cadastre fs load-metadata -R -F`", "path-conf set /fresh");
-    fs("unmount", "/fresh");
-    assertThat(
-            fs("mount", "--sync-interval", "5m", "--option", "file.events=true", "/fresh", uri)
-                .err())
-        .isEqualTo(
-            "/fresh detects external changes from the store's events, and on access, if the"
-                + " last sync is older than 5m.\n");
-    fs("unmount", "/fresh");
-    assertThat(fs("mount", "--sync-interval", "0", "/fresh", uri).err())
-        .isEqualTo("/fresh detects external changes on every access.\n");
-
-    assertThat(below("/fresh")).isEmpty();
-    Files.createFile(store.resolve("new"));
-    assertThat(below("/fresh")).containsExactly("/fresh/new");
-  }
-
-  @Test
   void onlyTheCommandLineAdvisesUnchecked() throws IOException {
     Path store = Files.createDirectories(directory.resolve("unseen/d")).getParent();
     fs("mount", "--writable", "/unseen", store.toUri().toString());

@@ -179,18 +179,34 @@ class WebPageTest {
     try (MetadataClient client = cluster.client()) {
       Map.of("a.csv", 30, "b.CSV", 10, "c[1].txt", 20).forEach(store::write);
       client.mount(path, store.uri(), MountOptions.DEFAULT);
-      for (int i = 0; i < 100; i++) {
+      client.getStatus(path + "/a.csv");
+      store.write("a.csv", 30);
+      client.getStatus(path + "/a.csv");
+      client.getStatus(path + "/a.csv");
+      browser.click("header a", "Lake");
+      browser.waitFor("document.querySelector('.mount')?.textContent.includes('3 lookups')");
+      assertThat((String) browser.value("document.querySelector('.mount').textContent"))
+          .contains(
+              "exact: a sync on every access",
+              "1 of ",
+              "found an outside change in the last",
+              "would have saved up to",
+              "update-mount --sync-interval 1m");
+
+      client.setPolicy(path, Map.of("cadastre.user.file.metadata.sync.interval", "-1"));
+      for (int i = 3; i < 100; i++) {
         client.getStatus(path + "/a.csv");
       }
       client.call(
           Operation.announceGateway(
               GatewayInfo.newBuilder().setUrl(MARKUP).setPagesServed(1234).build()));
 
-      browser.click("header a", "Lake");
       browser.waitFor(
-          "document.querySelector('.mount')?.textContent.includes('0 listings, 100 lookups')");
+          "/0 listings, 100 lookups/.test(document.querySelector('.mount').textContent)"
+              + " && document.querySelector('#part-gateways td') !== null");
       assertThat((String) browser.value("document.querySelector('.mount').textContent"))
-          .contains(path, "not seen in loaded directories", "fewer than with the bare store");
+          .contains(
+              path, "cached: outside changes need a manual sync", "fewer than with the bare store");
       assertThat(
               browser.value(
                   "[...document.querySelectorAll('.mount:first-child rect.saved')].some(bar => bar.getBBox().height > 20)"))

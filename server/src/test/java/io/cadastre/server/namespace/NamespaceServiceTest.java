@@ -37,6 +37,7 @@ class NamespaceServiceTest {
             new SyncSettings(1, 1, null, 0, 0, null, 1, null, 0, 0, 0, null, null),
             new SyncPools(null, null, null, null, pace),
             new Metrics(),
+            null,
             () -> {},
             Failpoints.NONE);
     NamespaceService namespace =

@@ -44,10 +44,25 @@ final class MountSchemas {
           .has("savedByPeriod", INTEGER.array(), "The saved requests, the newest last.")
           .has("costByPeriod", INTEGER.array(), "The cost, the newest last.")
           .optional(
-              "warning", STRING, "Why the mount has cost more than it saved, and what to do.");
+              "warning",
+              STRING,
+              "Why a mount that caches has cost more than it saved, and what to do.");
+
+  private static final Schema COMPARISONS =
+      Schema.object("MountComparisons", "The syncs of a mount in the last day.")
+          .time(
+              "since",
+              "The start of the period. It is less than a day ago if the mount or a master is younger.")
+          .has("total", INTEGER, "Comparisons with the store.")
+          .has("changed", INTEGER, "Those that found an unreported outside change.")
+          .has(
+              "avoidableRequests",
+              INTEGER,
+              "Requests that a cache without expiry would have saved.");
 
   private static final Schema STATE =
       Schema.object("MountState", "How a mount syncs, its size and its balance.")
+          .has("exact", BOOLEAN, "Whether each read checks the store. Otherwise the mount caches.")
           .has(
               "sources",
               STRING.array(),
@@ -59,6 +74,7 @@ final class MountSchemas {
           .time("synced", "When the whole mount was last compared with its store.")
           .optional(
               "lagMillis", INTEGER, "How long the oldest reported change has waited for its sync.")
+          .optional("comparisons", Type.of(COMPARISONS), "Absent if `balance` is.")
           .optional(
               "balance", Type.of(BALANCE), "Absent if the other masters responded too slowly.");
 

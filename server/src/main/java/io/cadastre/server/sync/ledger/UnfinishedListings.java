@@ -54,7 +54,7 @@ final class UnfinishedListings {
       if (!context.marks().isListed(view, directoryId)) {
         return;
       }
-      if (hasRoom && hasEvents(view, directory) && !isOutdated(view, directory)) {
+      if (hasRoom && !isOutdated(view, directory)) {
         context.run().outdatedListings.add(directoryId);
       }
       evidence =

@@ -16,6 +16,7 @@ import io.cadastre.server.sync.freshness.Demand;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.pool.SyncPace;
 import io.cadastre.server.sync.pool.SyncPool;
+import io.cadastre.server.sync.run.Count;
 import io.cadastre.server.sync.run.RunState;
 import io.cadastre.server.sync.run.StoreRetries;
 import io.cadastre.server.sync.run.SyncContext;
@@ -46,7 +47,7 @@ public final class SyncQueue {
   private final SyncSettings settings;
   private final SyncPools pools;
   private final SyncMetrics metrics;
-
+  private final ComparisonListener comparisons;
   private final Runnable admission;
   private final SharedRuns shared = new SharedRuns();
   private final Map<Long, ReadAheadMethod> readAheadMethods = new ConcurrentHashMap<>();
@@ -74,6 +75,7 @@ public final class SyncQueue {
       SyncSettings settings,
       SyncPools pools,
       SyncMetrics metrics,
+      ComparisonListener comparisons,
       Runnable admission) {
 
     this.stores = stores;
@@ -81,7 +83,7 @@ public final class SyncQueue {
     this.settings = settings;
     this.pools = pools;
     this.metrics = metrics;
-
+    this.comparisons = comparisons;
     this.admission = admission;
   }
 
@@ -315,6 +317,13 @@ public final class SyncQueue {
                 + request.path()
                 + " was synced; retry with a longer timeout. The last request: "
                 + progress.firstFailure());
+      }
+      if (context.mode().writes() && !progress.isFruitless()) {
+        boolean avoidable =
+            request.how().origin() == SyncContext.How.Origin.ACCESS
+                && progress.sum(Count.CREATED, Count.UPDATED, Count.REPLACED, Count.DELETED) == 0;
+        comparisons.compared(
+            mount, context.run().foundOutsideChange, avoidable ? progress.responses() : 0);
       }
     }
   }

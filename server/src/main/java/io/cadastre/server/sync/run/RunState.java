@@ -32,12 +32,15 @@ public final class RunState {
    */
   public volatile boolean outlivesCallers;
 
+  /** Whether the run has found an unreported change, which a cache would have hidden. */
+  public volatile boolean foundOutsideChange;
+
   /** The last directory that was absent and then present, and so has to be compared again. */
   public final AtomicReference<NamespacePath> returned = new AtomicReference<>();
 
   /**
-   * The directories of a mount with events whose listings only this run has outdated. Reads have
-   * trusted those listings, so they still prove that an event is missing.
+   * The directories whose listings only this run has outdated. Reads have trusted those listings,
+   * so they still prove an unreported change.
    */
   public final Set<Long> outdatedListings = new ConcurrentSkipListSet<>();
 

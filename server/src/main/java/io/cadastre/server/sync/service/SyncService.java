@@ -18,6 +18,7 @@ import io.cadastre.server.sync.freshness.SyncRules;
 import io.cadastre.server.sync.freshness.Verdict;
 import io.cadastre.server.sync.pool.StoreWaiters;
 import io.cadastre.server.sync.pool.SyncPace;
+import io.cadastre.server.sync.queue.ComparisonListener;
 import io.cadastre.server.sync.queue.SyncMemory;
 import io.cadastre.server.sync.queue.SyncMetrics;
 import io.cadastre.server.sync.queue.SyncPools;
@@ -61,6 +62,7 @@ public final class SyncService {
       SyncSettings settings,
       SyncPools pools,
       Metrics metrics,
+      ComparisonListener comparisons,
       Runnable admission,
       Failpoints failpoints) {
     SyncRules rules = new SyncRules(configuration, resolver, staleMounts);
@@ -71,7 +73,7 @@ public final class SyncService {
     this.settings = settings;
     this.pace = pools.pace();
     this.memory = new SyncMemory(absentPaths, rules, resolver.facts(), figures, failpoints);
-    this.queue = new SyncQueue(stores, memory, settings, pools, figures, admission);
+    this.queue = new SyncQueue(stores, memory, settings, pools, figures, comparisons, admission);
     this.ancestors = new AncestorSyncs(stores, queue, memory);
     ReadAhead readAhead =
         new ReadAhead(queue, configuration.get(ConfigKeys.SYNC_READ_AHEAD), metrics);

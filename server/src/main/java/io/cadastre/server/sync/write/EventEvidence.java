@@ -26,13 +26,18 @@ import java.util.function.Predicate;
 /**
  * Decides whether a sync's decision is a change that an event must report: a read would have shown
  * the old state, and the store reports such a change. Permissions, directory times and the length
- * of an open file do not count.
+ * of an open file do not count. On a mount without events, it only notes that the run has found
+ * such a change.
  */
 record EventEvidence(SyncContext context, AppliedView view) {
   private boolean applies(Pending pending) {
-    long mountId = pending.directory().mount().mountId();
     return pending.source() != Pending.Source.EXPECTED_LOOKUP
-        && view.image(EventRows.TABLE).all().contains(mountId)
+        && (!context.run().foundOutsideChange || collects(pending));
+  }
+
+  private boolean collects(Pending pending) {
+    long mountId = pending.directory().mount().mountId();
+    return view.image(EventRows.TABLE).all().contains(mountId)
         && context.unreported().hasRoom(mountId);
   }
 
@@ -145,7 +150,11 @@ record EventEvidence(SyncContext context, AppliedView view) {
   private void add(Pending pending, NamespacePath path, long minMtimeMillis) {
     // A dry run does not look a path up again, so an event since its request also explains it.
     long index = context.mode().writes() ? view.stateIndex() : pending.listingIndex();
-    if (!WriteLeases.isHeld(view, path)) {
+    if (WriteLeases.isHeld(view, path)) {
+      return;
+    }
+    context.run().foundOutsideChange = true;
+    if (collects(pending)) {
       context
           .unreported()
           .add(

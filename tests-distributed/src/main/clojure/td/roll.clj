@@ -21,6 +21,7 @@
         nodes (vals (cluster/started cluster))
         begun (System/nanoTime)
         ^Process roll (.start (doto (ProcessBuilder. ^java.util.List ["scripts/roll"
+                                                                      "--accept-exact"
                                                                       (str "--timeout=" cluster/hang-s "s")
                                                                       (str "--masters=" (str/join "," (:masters cluster)))
                                                                       (format stop-it (:dir cluster))])

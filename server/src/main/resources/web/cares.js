@@ -46,7 +46,7 @@ function ofMount(mount) {
   const kind = mount.condition.split(':')[0];
   const text = mount.condition.includes(mount.path) ? mount.condition : `${mount.path}: ${mount.condition}`;
   if (kind === 'GUARDED') {
-    return { bad: true, text: `${text}. The mass-delete guard is blocking deletions. If the files were deleted on purpose, run:`, command: `cadastre fs load-metadata -R -F --override-guard ${path}` };
+    return { bad: true, text: `${text}. The mass-delete guard is blocking deletions. If the files were deleted on purpose, run:`, command: `cadastre fs load-metadata -R --override-guard ${path}` };
   }
   if (kind === 'INACTIVE') {
     return { text, command: `cadastre fs update-mount --activate ${path}` };
@@ -62,7 +62,7 @@ function ofLoads(loads) {
   const late = loads.schedules
     .filter((schedule) => (schedule.lastResult && schedule.lastResult !== 'OK') || (schedule.nextMillis && schedule.nextMillis < Date.now() - LATE_MILLIS))
     .map((schedule) => ({ text: `The scheduled sync of ${schedule.path} (every ${span(schedule.intervalMillis)}) is overdue or has failed. Last result: ${schedule.lastResult ?? 'none'}.`,
-      command: `cadastre fs load-metadata -R -F ${quoted(schedule.path)}` }));
+      command: `cadastre fs load-metadata -R ${quoted(schedule.path)}` }));
   return [...failed, ...late];
 }
 

@@ -50,7 +50,7 @@ async function compare(path, recursive, place) {
     result = own.signal.aborted ? undefined : [h('p', { class: 'bad name' }, visible(failure.message))];
   }
   result ??= [h('p', { class: 'warn' }, `The comparison has stopped after ${count(body.childElementCount)} differences. For all of them, run:`), command(`cadastre fs diff ${options}`)];
-  const remedy = body.childElementCount > 0 ? [h('p', { class: 'soft' }, 'To apply the differences, run:'), command(`cadastre fs load-metadata -F ${options}`)] : [];
+  const remedy = body.childElementCount > 0 ? [h('p', { class: 'soft' }, 'To apply the differences, run:'), command(`cadastre fs load-metadata ${options}`)] : [];
   state.replaceChildren(...[...result, ...remedy].filter(Boolean));
 }
 

@@ -32,7 +32,7 @@ function row(entry) {
   return h('tr', {},
     h('td', {}, h('span', { class: 'kind', 'aria-hidden': 'true' }, KINDS[entry.type] ?? ''), h('a', { class: 'name', href: link('browse', entry.path) }, visible(nameOf(entry))),
       entry.mountPoint && [' ', h('span', { class: 'tag strong' }, 'mount')], entry.incomplete && [' ', h('span', { class: 'tag' }, 'incomplete')]),
-    h('td', { class: 'number' }, entry.type === 'directory' ? h('span', { class: 'soft' }, plural(entry.childCount, 'entry', 'entries')) : size(entry.size)),
+    h('td', { class: 'number' }, entry.type === 'directory' ? h('span', { class: 'soft' }, entry.childCount === null ? '' : plural(entry.childCount, 'entry', 'entries')) : size(entry.size)),
     h('td', { class: 'number' }, ago(entry.modifiedMillis, '')),
     h('td', { class: 'wide' }, visible(`${entry.owner}:${entry.group}`)),
     h('td', { class: 'wide' }, h('code', {}, entry.mode + (entry.acl || entry.aclUnreadable ? '+' : ''))));

@@ -78,7 +78,7 @@ public final class CommandWords {
     String advice =
         word.matches("(?i)-*setfacl")
             ? "\nACLs are edited in the store: run setfacl on the location that `cadastre fs stat`"
-                + " shows, and then `cadastre fs load-metadata -F PATH`."
+                + " shows, and then `cadastre fs load-metadata PATH`."
             : question(commandsLike(group, word));
     return "Unknown command: '" + word + "'" + advice;
   }

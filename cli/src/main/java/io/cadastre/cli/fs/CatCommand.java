@@ -49,7 +49,7 @@ final class CatCommand extends EachPathCommand {
               String.format(
                   Locale.ROOT,
                   "%s: %,d bytes in the store, but %,d in the namespace; run `cadastre fs"
-                      + " load-metadata -F %s` to sync it",
+                      + " load-metadata %s` to sync it",
                   path,
                   bytes,
                   status.getSize(),

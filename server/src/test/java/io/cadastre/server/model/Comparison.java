@@ -12,9 +12,21 @@ import java.util.Map;
 /** Holds listings against the plain namespace. Used by the run's thread. */
 final class Comparison {
   private final World world;
+  private final boolean shallowAndExact;
 
   Comparison(World world) {
+    this(world, false);
+  }
+
+  private Comparison(World world, boolean shallowAndExact) {
     this.world = world;
+    this.shallowAndExact = shallowAndExact;
+  }
+
+  /** The comparison for a read. An exact one counts only the children that it has listed. */
+  Comparison of(Step.Read read) {
+    return new Comparison(
+        world, read.freshness() == Step.Freshness.NOW && read.question() != Step.Question.TREE);
   }
 
   /** What a listing of a directory shows, by path, in order. */
@@ -59,7 +71,8 @@ final class Comparison {
 
   /** An entry must be shown like this. */
   void isExactly(String path, Inode wanted, FileStatus found) {
-    world.invariants.matches(path, wanted, found, fingerprint(path, wanted));
+    boolean counted = !shallowAndExact || world.namespace.storeOf(path) == null;
+    world.invariants.matches(path, wanted, found, fingerprint(path, wanted), counted);
   }
 
   /** The store's own fingerprint, if the store has at the path what is known there. */

@@ -206,8 +206,9 @@ final class Invariants {
    * An inode as a master shows it.
    *
    * @param fingerprint as the store has it; null if it cannot be told
+   * @param counted false if the read is exact and has not compared the entry's children
    */
-  void matches(String path, Inode wanted, FileStatus found, String fingerprint) {
+  void matches(String path, Inode wanted, FileStatus found, String fingerprint, boolean counted) {
     boolean directory = found.getKind() == InodeKind.DIRECTORY;
     same(Invariant.LISTINGS, wanted.directory, directory, path + ": is a directory");
     hasId(wanted, found.getId(), path);
@@ -227,7 +228,7 @@ final class Invariants {
     if (fingerprint != null) {
       same(Invariant.LISTINGS, fingerprint, found.getFingerprint(), path + ": fingerprint");
     }
-    long children = wanted.directory ? wanted.children.size() : 0;
+    long children = !wanted.directory ? 0 : counted ? wanted.children.size() : -1;
     same(Invariant.CHILD_COUNTS, children, found.getChildCount(), path + ": child count");
     long index = found.getChangeIndex();
     check(

@@ -125,7 +125,7 @@ final class Reads {
       case STATUS -> {
         Answer<FileStatus> answer = world.client.getStatus(path, options);
         invariants.readAt(answer.served().stateIndex(), step.toString());
-        return () -> comparison.isExactly(path, found(step), answer.value());
+        return () -> comparison.of(step).isExactly(path, found(step), answer.value());
       }
       case EXISTS -> {
         Answer<Boolean> answer = world.client.exists(path, options);
@@ -168,10 +168,10 @@ final class Reads {
     Inode wanted = found(step);
     if (!wanted.directory) {
       invariants.check(Invariant.LISTINGS, found.size() == 1, step + ": a file lists as itself");
-      comparison.isExactly(step.path(), wanted, found.values().iterator().next());
+      comparison.of(step).isExactly(step.path(), wanted, found.values().iterator().next());
       return;
     }
-    comparison.isExactly(
+    comparison.of(step).isExactly(
         "listing of " + step.path(), Comparison.expected(step.path(), wanted, recursive), found);
     found.forEach(
         (path, entry) -> {

@@ -165,12 +165,15 @@ class S3KeyPagesTest extends AbstractKeysTest {
       options.put("s3.events.queue", queue);
       startWith("marked/f", "odd/f");
       awaitEvents(events -> events.getGaps() == 1);
+      // The mount is exact until an event has arrived.
+      queues.send(queue, QueueServer.notification("ObjectCreated:Put", "bucket", ROOT + "odd/f"));
+      awaitEvents(events -> events.getChanges() == 1);
       awaitOutcome("", Outcome.SERVED);
       for (String key : List.of("marked/", "odd//f")) {
         put(key);
         queues.send(queue, QueueServer.notification("ObjectCreated:Put", "bucket", ROOT + key));
       }
-      awaitEvents(events -> events.getChanges() >= 2);
+      awaitEvents(events -> events.getChanges() >= 3);
       client.getStatus("/m/marked");
       client.getStatus("/m/odd");
       awaitOutcome("marked/", Outcome.SERVED);

@@ -131,7 +131,7 @@ record AzureChecks(Container container, UnderFileSystem store, CheckRun run) {
             container.seeks()
                 ? "Set "
                     + AzureOptions.RANGES
-                    + "=off, check again, and reload an existing mount with `cadastre fs load-metadata -R -F`"
+                    + "=off, check again, and reload an existing mount with `cadastre fs load-metadata -R`"
                 : "Syncs of this store are incomplete; report the fault");
   }
 

@@ -77,6 +77,6 @@ record PlainListing(S3Bucket bucket, StoreDeadline deadline) {
         + KeyOrder.OPTION
         + "="
         + value
-        + ", check again, and reload an existing mount with `cadastre fs load-metadata -R -F`";
+        + ", check again, and reload an existing mount with `cadastre fs load-metadata -R`";
   }
 }

@@ -13,6 +13,7 @@ import io.cadastre.core.inode.InodeRow;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.PutMount;
+import io.cadastre.server.bootstrap.PlantedBug;
 import io.cadastre.server.testing.MasterCluster;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.s3.MemoryBucket;
@@ -92,7 +93,7 @@ class MountMigrationTest {
   @Test
   void theMountIsLoadedAgainWithoutAnyRead() {
     try (TestMaster master =
-        TestMaster.in(directory)
+        TestMaster.in(directory).caching()
             .withInMemoryJournal()
             .with("cadastre.master.metadata.sync.invalidated.rate", "50")
             .start()) {
@@ -115,7 +116,7 @@ class MountMigrationTest {
 
   @Test
   void aRestoredMountIsActivatedAndThenMigrated() {
-    try (TestMaster master = TestMaster.in(directory).withInMemoryJournal().start()) {
+    try (TestMaster master = TestMaster.in(directory).caching().withInMemoryJournal().start()) {
       loadIncompletely(master.client());
       mistake(master, true);
 
@@ -144,7 +145,7 @@ class MountMigrationTest {
   /** A member that does not respond may run the earlier release, which needs the old identity. */
   @Test
   void theIdentityStaysUntilAllMembersRunThisVersion() {
-    try (MasterCluster cluster = new MasterCluster(directory);
+    try (MasterCluster cluster = new MasterCluster(directory, PlantedBug.NONE, Map.of("cadastre.user.file.metadata.sync.interval", "-1"));
         MetadataClient client = cluster.client()) {
       loadIncompletely(client);
       int leader = cluster.leader();

@@ -70,6 +70,7 @@ class S3BatchesTest extends AbstractMountedBucketTest {
 
   @Test
   void filesAreDeletedWithOneRequestAndTheirDirectoryStays() {
+    master.caching();
     start(KEYS.toArray(String[]::new));
     recordRequests();
 
@@ -206,6 +207,7 @@ class S3BatchesTest extends AbstractMountedBucketTest {
   /** The first rename also writes the parent's marker, and tests how the store deletes. */
   @Test
   void aSmallDirectoryMovesWithNineRequests() {
+    master.caching();
     start("from/first/a", "from/day/a", "from/other", "to/other");
     client.rename("/m/from/first", "/m/to/first", false);
     recordRequests();

@@ -70,6 +70,7 @@ class S3MarkersTest extends AbstractMountedBucketTest {
 
   @Test
   void aFileInANewPartitionCostsOneListingBeforeItAndOneAfterIt() {
+    master.caching();
     start("t/day=0/f");
     recordRequests();
 
@@ -84,6 +85,7 @@ class S3MarkersTest extends AbstractMountedBucketTest {
    */
   @Test
   void aMkdirIsInTheBucketUntilItsFirstFileReplacesTheMarker() {
+    master.caching();
     start("t/other");
     client.createDirectory("/m/t/first");
     upload("t/first/f");
@@ -257,6 +259,7 @@ class S3MarkersTest extends AbstractMountedBucketTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aSyncKeepsTheParentsOfAnOpenUploadAndTheirOwner(boolean overwrite) {
+    master.caching();
     start("other");
     client.setAttributes("/m", AttributeChanges.NONE.mode(0777));
     client
@@ -352,6 +355,7 @@ class S3MarkersTest extends AbstractMountedBucketTest {
   /** All writers wait for the lock on the table's directory, which the first one creates. */
   @Test
   void theWritersOfANewTableDoNotTakeTurns() {
+    master.caching();
     start("other");
     int writers = 6;
     CountDownLatch atStore = new CountDownLatch(writers - 1);

@@ -48,7 +48,7 @@ class WebhookTest {
   @BeforeEach
   void start() throws Exception {
     bucket = new S3StoreFixture(directory.resolve("keys"));
-    master = TestMaster.in(directory.resolve("master")).withHttp().start();
+    master = TestMaster.in(directory.resolve("master")).caching().withHttp().start();
     client = master.client();
     secrets = Files.writeString(directory.resolve("secret"), SECRET + "\r\n");
     bucket.write("d/old", 1);

@@ -28,6 +28,8 @@ import org.apache.hadoop.fs.RemoteIterator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The bucket is the oracle of a mount's balance. One workload runs through three masters, and then
@@ -108,8 +110,9 @@ class BalanceTest {
     }
   }
 
-  @Test
-  void aCommitSendsFewerRequestsThanS3aAndTheBalanceShowsHowMany() throws Exception {
+  @ParameterizedTest(name = "interval {0}")
+  @CsvSource({"-1, 1.0", "0, 1.1"})
+  void aCommitSendsAboutTheRequestsOfS3aAndTheBalanceShowsHowMany(String interval, double maxRatio) throws Exception {
     bucket.write("tables/other", new byte[] {1});
     try (MemoryS3 server = new MemoryS3(bucket);
         TestMaster master = TestMaster.in(directory).withHttp().start()) {
@@ -124,6 +127,7 @@ class BalanceTest {
       MetadataClient client = master.client();
       client.mount(
           "/lake", "s3://bucket/", MountOptions.DEFAULT.withWritable(true).withProperties(options));
+      client.setPolicy("/lake", Map.of(Testbed.INTERVAL_KEY, interval));
       LongAdder requests = new LongAdder();
       server.between(
           (request, store) -> {
@@ -137,7 +141,7 @@ class BalanceTest {
 
       commit(URI.create("cadastre:///lake/tables/ours"), configuration);
 
-      assertThat(requests.sum()).isLessThan(ofS3a);
+      assertThat(requests.sum()).isLessThan((long) (maxRatio * ofS3a));
       await()
           .untilAsserted(
               () -> {

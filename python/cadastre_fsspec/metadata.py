@@ -24,8 +24,8 @@ from .files.links import check_target, follow_links, refuse_linked_directory
 from .files.newfile import NewFile
 from .files.reading import Reader, is_absent
 from .files.writing import is_listed
-from .paths import AnyPaths, PathLike, as_list, normalize
-from .patterns import checked_pattern, directory_steps, is_name_with_wildcards, is_pattern, name_prefix, prefix_pattern
+from .paths import AnyPaths, PathLike, as_list, normalize, parents
+from .patterns import MAX_SPELLED_DEPTH, checked_pattern, is_name_with_wildcards, is_pattern, listing_pattern, prefix_pattern
 
 
 class MetadataMethods(AbstractFileSystem):
@@ -143,7 +143,7 @@ class MetadataMethods(AbstractFileSystem):
 
     def find(self, path: PathLike, maxdepth: Optional[int] = None, withdirs: bool = False, detail: bool = False,
              **kwargs: Any) -> Any:
-        """All files below a path, by one listing. What lies below `maxdepth` is never listed."""
+        """All files below a path, by one listing. On a disk and HDFS, nothing below `maxdepth` is listed."""
         if maxdepth is not None and maxdepth < 1:
             return super().find(path, maxdepth, withdirs, detail=detail)  # Old versions of fsspec use 0; new ones refuse it.
         path = normalize(path)
@@ -154,10 +154,14 @@ class MetadataMethods(AbstractFileSystem):
         if prefix := kwargs.get("prefix"):
             # As in s3fs and gcsfs: the text with which the path relative to `path` must begin.
             start = path.rstrip("/") + "/" + prefix
-            below = self._find(path, maxdepth, withdirs, fields, prefix_pattern(path, prefix))
+            below = self._find(path, maxdepth, withdirs, fields, prefix_pattern(prefix))
             found = {name: entry for name, entry in below.items() if name.startswith(start)}
         else:
-            found = self._find(path, maxdepth, withdirs, fields, kwargs.get("_pattern", ""))
+            pattern = kwargs.get("_pattern", "").removeprefix(path.rstrip("/") + "/")
+            subtrees = kwargs.get("_subtrees")
+            found = self._find(path, maxdepth, withdirs, fields, pattern, recursive=subtrees is not None)
+            if subtrees is not None:
+                subtrees.update(found)
         return found if detail else list(found)
 
     def glob(self, path: PathLike, *args: Any, **kwargs: Any) -> Any:
@@ -170,18 +174,32 @@ class MetadataMethods(AbstractFileSystem):
         paths = set(as_list(path))
         names = {each for each in paths if (has_magic(each) if assume_literal else is_name_with_wildcards(self, each))}
         found = names.union(*(self.find(name, maxdepth, withdirs=True) for name in names if recursive))
+        patterns = {each for each in paths - names if has_magic(each) and recursive and maxdepth is None}
+        found = found.union(*map(self._matching_subtrees, patterns))
         try:
-            return sorted(found.union(super().expand_path(list(paths - names), recursive, maxdepth, **kwargs)))
+            return sorted(found.union(super().expand_path(list(paths - names - patterns), recursive, maxdepth, **kwargs)))
         except FileNotFoundError:
             if not found:
-                raise
+                raise FileNotFoundError(sorted(paths)) from None
             return sorted(found)
 
-    def _find(self, path: str, maxdepth: Optional[int], withdirs: bool, fields: str, pattern: str = "") -> dict[str, Entry]:
+    def _matching_subtrees(self, pattern: str) -> list[str]:
+        """The matches and everything below them, by one listing. fsspec would list each match."""
+        listed: set[str] = set()
+        matches = set(self.glob(pattern, _subtrees=listed))
+        return [name for name in listed if name in matches or not matches.isdisjoint(parents(name))]
+
+    def _find(self, path: str, maxdepth: Optional[int], withdirs: bool, fields: str, pattern: str = "",
+              recursive: bool = False) -> dict[str, Entry]:
+        """`pattern` is relative to the path. With `recursive`, the result also has everything below its matches."""
         try:
-            found = [self._lookups.full_status(path)] if withdirs else []
-            if not found or found[0]["type"] == "directory":
-                found += self._lookups.below(path, maxdepth, fields, directory_steps(pattern, path), name_prefix(pattern, path))
+            # With a depth, an unreadable directory is skipped as in fsspec's `walk`. Otherwise the result is complete, or it fails.
+            found = self._lookups.below(path, listing_pattern(pattern or "**", maxdepth), fields, recursive, bool(maxdepth))
+            if maxdepth and maxdepth > MAX_SPELLED_DEPTH and not recursive:
+                found = [entry for entry in found if entry["name"].count("/", len(path.rstrip("/"))) <= maxdepth]
+            if withdirs and (pattern or "**").startswith("**") and not (found and found[0]["name"] == path):
+                top = {"name": path, "type": "directory", "incomplete": False}
+                found.append(top if fields == NAME_FIELDS else self._lookups.full_status(path))
         except FileNotFoundError:
             return {}
         except NotADirectoryError:

@@ -1,17 +1,18 @@
-"""Decides whether a path with `*`, `?` or `[` is a name or a pattern, and where a pattern can match."""
+"""Decides whether a path with `*`, `?` or `[` is a name or a pattern, and translates patterns for the cluster."""
 
 import os
 import re
-from fnmatch import fnmatchcase
-from glob import has_magic
-from typing import Any, Callable, Collection, Optional, Sequence
+from glob import escape, has_magic
+from typing import Any, Callable, Collection, Optional
 
 from fsspec import AbstractFileSystem
 
 from .paths import Paths, as_list, exact_destination, normalize
 
 _ONE_CHARACTER = re.compile(r"\[[^*?[\]!]]")  # Such as [1]. It does not match [*], which is how glob.escape writes a star.
-_PLAIN_SET = re.compile(r"\[\w[\w-]*]")  # Versions of fsspec disagree about other sets, such as [!a] and [^a].
+_TOKEN = re.compile(r"\[!?[^]]+]|.", re.DOTALL)
+_PLAIN_SET = re.compile(r"\[!?(\w-\w|\w)+]")  # Versions of fsspec disagree about other sets, such as [^a].
+MAX_SPELLED_DEPTH = 200  # A pattern for a greater depth selects whole subtrees, which keeps it short.
 
 
 class _OnlyB(AbstractFileSystem):
@@ -28,33 +29,34 @@ def checked_pattern(pattern: str) -> str:
     return pattern
 
 
-def directory_steps(pattern: str, root: str) -> list[str]:
-    """The patterns for the directories on the way from `root` to each match, as far as they are certain."""
-    steps = []
-    for name in pattern.removeprefix(root.rstrip("/") + "/").split("/")[:-1]:
-        if "**" in name or name.count("[") != name.count("]"):
-            break
-        steps.append("*" if "[" in _PLAIN_SET.sub("", name) else name)
-    # One recursive listing is cheaper than one for each directory.
-    while "**" in pattern and steps and steps[-1] == "*":
-        steps.pop()
-    return steps
+def listing_pattern(relative: str, maxdepth: Optional[int]) -> str:
+    """Translates one of fsspec's patterns into one of the cluster that selects at least the same paths, down to `maxdepth`."""
+    names = []
+    for name in relative.split("/"):
+        is_open_ended = "**" in name or name.count("[") > name.count("]")  # In old versions of fsspec, a set can hold a slash.
+        if name != "**":
+            names.append(_listing_name(name.partition("**")[0] + "*" if "**" in name else name))
+        if is_open_ended:
+            below = ["**"] if maxdepth is None or maxdepth > MAX_SPELLED_DEPTH else ["*"] * maxdepth
+            return "/".join((names + below)[:maxdepth])
+    return "/".join(names[:maxdepth])
 
 
-def name_prefix(pattern: str, root: str) -> str:
-    """The text with which the entries of `root` must begin that lead to a match."""
-    top = root.rstrip("/") + "/"
-    return re.split(r"[*?[/]", pattern[len(top):])[0] if pattern.startswith(top) else ""
+def _listing_name(name: str) -> str:
+    parts = []
+    for token in _TOKEN.findall(name):
+        if token in ("*", "?") or _PLAIN_SET.fullmatch(token) and all(low <= high for low, high in re.findall("(.)-(.)", token)):
+            parts.append(token)
+        elif token.startswith("[") and token not in ("[*]", "[?]", "[[]"):
+            return "".join(parts if parts[-1:] == ["*"] else [*parts, "*"])
+        else:
+            parts.append(re.sub(r"[*?[\\{},]", r"\\\g<0>", token[1] if token.startswith("[") else token))
+    return "".join(parts) or "*"
 
 
-def prefix_pattern(root: str, prefix: str) -> str:
-    """A pattern that matches at least the paths below `root` that begin with this text."""
-    top = root.rstrip("/") + "/"
-    return top + name_prefix(top + prefix, root) + "**"
-
-
-def may_enter(directory: str, steps: Sequence[str]) -> bool:
-    return not steps or fnmatchcase(directory.rpartition("/")[2], steps[0])
+def prefix_pattern(prefix: str) -> str:
+    """One of fsspec's patterns that matches at least the relative paths that begin with this text."""
+    return escape(prefix.partition("/")[0]) + "**"
 
 
 def is_pattern(fs: AbstractFileSystem, path: str) -> bool:

@@ -5,9 +5,8 @@ import re
 from contextlib import suppress
 from typing import Iterable, Optional, Sequence
 
-from ..errors import NoAnswer, Refusal, code_of
+from ..errors import Refusal, code_of
 from ..paths import parents
-from ..patterns import may_enter
 from .cache import ListingsCache
 from .namespace import ABSENT, NAME_FIELDS, Entry, Namespace
 from .savings import NEUTRAL, Headers
@@ -16,7 +15,6 @@ _READ_FIELDS = NAME_FIELDS + ",id,size,fingerprint,changeIndex"
 _ZARR_KEY = re.compile(r"/((c\.)?\d+(\.\d+)*|zarr\.json|\.z(array|attrs|group|metadata))$")
 _MIN_BATCH_PATHS = 3
 _S3FS_MISS_REQUESTS = 2  # A HEAD and a LIST.
-_MIN_PARTITIONS = 4  # With fewer subdirectories, their own listings take no more calls than a count and a recursive listing.
 
 
 class Lookups:
@@ -113,58 +111,31 @@ class Lookups:
             if len(wanted) >= _MIN_BATCH_PATHS:
                 call.statuses.update(self._namespace.statuses(wanted))
 
-    def children(self, path: str, recursive: bool, fields: str, effect: Optional[Headers] = None, prefix: str = "") -> list[Entry]:
-        """As `Namespace.children`. A running call keeps the statuses of the entries. A cache ignores `prefix`."""
-        if self._cache:
+    def children(self, path: str, recursive: bool, fields: str, pattern: str = "", skips_refused: bool = False) -> list[Entry]:
+        """As `Namespace.children`. A running call keeps the statuses of the entries. A cache keeps only whole listings."""
+        if self._cache and not pattern:
             if not recursive and (listing := self._cache.get(path)) is not None:
                 return [entry.copy() for entry in listing]
             changes = self._cache.changes
-            entries = self._namespace.children(path, recursive, effect=effect)
+            entries = self._namespace.children(path, recursive)
             self._cache.put(path, recursive, entries, self._namespace.mounts(), changes)
             return entries
         call = self._namespace.calls.running()
         wanted = _READ_FIELDS if call and fields == NAME_FIELDS else fields
-        entries = self._namespace.children(path, recursive, wanted, effect=effect, prefix=prefix)
+        entries = self._namespace.children(path, recursive, wanted, pattern=pattern, skips_refused=skips_refused)
         if call and fields in ("", NAME_FIELDS):
             uris = self._namespace.mounts().find_uris([entry["name"] for entry in entries])
             call.statuses.update((entry["name"], entry | {"storeUri": uri or ""}) for entry, uri in zip(entries, uris))
         return entries
 
-    def below(self, directory: str, maxdepth: Optional[int], fields: str, steps: Sequence[str], prefix: str = "") -> list[Entry]:
-        """Enters only the directories that match `steps`, which has one pattern for each level.
-
-        Entries of the directory itself may be left out unless their names begin with `prefix`.
-        """
-        if maxdepth == 1 or maxdepth is None and not steps:
-            return self.children(directory, maxdepth is None, fields, prefix=prefix if maxdepth else "")
-        entries = self.children(directory, False, fields, prefix=prefix)
-        directories = [entry["name"] for entry in entries if entry["type"] == "directory"]
-        entered = [child for child in directories if may_enter(child, steps)]
-        if not prefix and entered == directories and (partitions := self._partitions(directory, entered, fields)):
-            return partitions
-        # As in fsspec's `walk`. A listing without a depth is complete, or it fails.
-        skipped = (FileNotFoundError, NotADirectoryError, *([PermissionError] if maxdepth else []))
-        for child in entered:
-            with suppress(*skipped):
-                entries += self.below(child, maxdepth and maxdepth - 1, fields, steps[1:])
+    def below(self, directory: str, pattern: str, fields: str, recursive: bool, skips_refused: bool) -> list[Entry]:
+        """As `children`, for the entries that a pattern of the cluster selects, and the directories on the way to them."""
+        if pattern in ("*", "**"):
+            return self.children(directory, recursive or pattern == "**", fields)
+        entries = self.children(directory, recursive, fields, pattern=pattern, skips_refused=skips_refused)
+        for listed in {entry["name"].rpartition("/")[0] for entry in entries}:
+            self._savings.of_listing(listed, False)
         return entries
-
-    def _partitions(self, directory: str, children: list[str], fields: str) -> list[Entry]:
-        """One recursive listing in place of one for each child, if they are loaded and hold only files. Otherwise empty."""
-        cached = self._cache and all(self._cache.get(child) is not None for child in children)
-        if len(children) < _MIN_PARTITIONS or cached:
-            return []
-        try:
-            known = self._namespace.loaded_totals(directory)
-            if known["directories"] != len(children) + 1 or known["files"] < len(children):
-                return []
-            unlisted = sum(self._savings.of_listing(child, False) is not NEUTRAL for child in children)
-            self._savings.add(directory, unlisted)
-            entries = self.children(directory, True, fields, NEUTRAL)
-        except (OSError, NoAnswer):  # The single listings skip or report it. Early releases lack `skipSync`.
-            return []
-        depth = directory.rstrip("/").count("/") + 1
-        return [] if any(entry["type"] == "directory" and entry["name"].count("/") > depth for entry in entries) else entries
 
 
 def _or_not_found(path: str, entry: Optional[Entry]) -> Entry:

@@ -177,14 +177,16 @@ class Namespace:
         return str(entry["type"]) if entry else ""
 
     def children(self, path: str, recursive: bool = False, fields: str = "", fresh: bool = False,
-                 effect: Optional[Headers] = None, prefix: str = "") -> list[Entry]:
+                 effect: Optional[Headers] = None, prefix: str = "", pattern: str = "",
+                 skips_refused: bool = False) -> list[Entry]:
         """The entries of a directory, including incomplete files. A file lists itself. Without `fields`, they have all fields.
 
-        Masters before 0.4.0 ignore `prefix`, and return the other names too.
+        `pattern` and `skips_refused` are the parameters `pattern` and `skipRefused` of the route.
         """
         query = {"path": path, **self._query, **({"recursive": "true"} if recursive else {})}
         query |= {"sync-interval": "0"} if fresh else {}
-        effect = self.savings.of_listing(path, recursive) | (effect or {})
+        query |= ({"pattern": pattern} if pattern else {}) | ({"skipRefused": "true"} if skips_refused else {})
+        effect = self.savings.of_listing(path, recursive or pattern.endswith("**")) | (effect or {})
         headers = self._list_headers | ({"Cadastre-Fields": fields} if fields else {}) | effect
         headers |= {"Cadastre-Prefix": quote(prefix, errors="replace")} if prefix else {}
         listing = Listing(path)

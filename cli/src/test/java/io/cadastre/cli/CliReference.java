@@ -50,7 +50,7 @@ final class CliReference {
       Wildcards do not match a leading dot. If a path with exactly that name exists, the command
       uses it instead of expanding the pattern. `--literal` turns patterns off; use it in scripts
       that pass on arbitrary names. `mkdir` and `touch` never expand patterns. The patterns of one
-      command may match at most 100,000 paths.
+      command may match at most 100,000 paths, and each takes one listing.
 
       Command names in the style of `hdfs dfs`, such as `cadastre fs -ls`, also work.
 

@@ -7,6 +7,7 @@ import io.cadastre.hadoop.http.Refusal;
 import io.cadastre.hadoop.namespace.Acls;
 import io.cadastre.hadoop.namespace.Cluster;
 import io.cadastre.hadoop.namespace.Entry;
+import io.cadastre.hadoop.namespace.GlobCandidates;
 import io.cadastre.hadoop.namespace.ListedEntry;
 import io.cadastre.hadoop.namespace.Listing;
 import io.cadastre.hadoop.namespace.Statuses;
@@ -350,6 +351,25 @@ public final class CadastreFileSystem extends FileSystem {
       statuses[i] = entries.get(i).status(root);
     }
     return statuses;
+  }
+
+  @Override
+  public FileStatus[] globStatus(Path pattern) throws IOException {
+    return globStatus(pattern, path -> true);
+  }
+
+  /** Takes a single listing, however many directories match. */
+  @Override
+  public FileStatus[] globStatus(Path pattern, PathFilter filter) throws IOException {
+    checkPath(pattern);
+    Optional<FileSystem> candidates = GlobCandidates.of(this, this::listMatching, root, pattern);
+    return candidates.isPresent()
+        ? candidates.get().globStatus(pattern, filter)
+        : super.globStatus(pattern, filter);
+  }
+
+  private List<ListedEntry> listMatching(Path directory, String pattern) throws IOException {
+    return find(directory, name -> cluster.listMatching(name, pattern));
   }
 
   @Override

@@ -31,6 +31,7 @@ public final class ListStream implements Iterator<Page>, AutoCloseable {
   private final CallEngine engine;
   private final CallSettings call;
   private final String path;
+  private final String pattern;
   private final ListOptions options;
   private final ListingStream stream;
   private ByteString token;
@@ -38,10 +39,15 @@ public final class ListStream implements Iterator<Page>, AutoCloseable {
   private Page next;
   private boolean finished;
 
-  ListStream(CallEngine engine, CallSettings call, String path, ListOptions options) {
+  /**
+   * @param pattern empty for none
+   */
+  ListStream(
+      CallEngine engine, CallSettings call, String path, String pattern, ListOptions options) {
     this.engine = engine;
     this.call = call;
     this.path = path;
+    this.pattern = pattern;
     this.options = options;
     this.token = options.resumeToken();
     this.stream = new ListingStream(engine, call, token);
@@ -87,7 +93,7 @@ public final class ListStream implements Iterator<Page>, AutoCloseable {
 
   private Page fetch() {
     long start = System.nanoTime();
-    if (token.isEmpty()) {
+    if (token.isEmpty() && pattern.isEmpty()) {
       Optional<Page> only = engine.shortListings().request(path, options, call);
       if (only.isPresent()) {
         return only.get();
@@ -165,6 +171,7 @@ public final class ListStream implements Iterator<Page>, AutoCloseable {
             .setCaller(call.caller())
             .setRecursive(options.recursive())
             .setSync(PendingCall.withProgress(options.read().toProto(), call, stream.progressId()))
+            .setPattern(pattern)
             .setNamePrefix(options.prefix())
             .setReadLevel(options.read().readLevel())
             .setBoundMillis(options.read().boundMillis())

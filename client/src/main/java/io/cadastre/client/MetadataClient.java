@@ -433,7 +433,7 @@ public final class MetadataClient implements AutoCloseable {
    * call's timeout applies to each page. Close the stream.
    */
   public ListStream list(String path, ListOptions options) {
-    return new ListStream(engine, call, path, options);
+    return new ListStream(engine, call, path, "", options);
   }
 
   public ListStream list(String path) {
@@ -443,6 +443,21 @@ public final class MetadataClient implements AutoCloseable {
   /** As {@link #list(String)}, for the names that begin with a prefix. */
   public ListStream listByPrefix(String path, String prefix) {
     return list(path, ListOptions.DEFAULT.withRead(call.reads()).withPrefix(prefix));
+  }
+
+  /**
+   * Lists the entries below a directory that match a pattern or its first components, such as
+   * <code>day=*&#47;*.csv</code>. They have paths, and the order of a recursive listing. With
+   * {@link ListOptions#recursive}, everything below each match is listed too.
+   */
+  public ListStream listMatching(String path, String pattern, ListOptions options) {
+    Checks.require(pattern != null && !pattern.isEmpty(), "pattern", "a relative pattern expected");
+    return new ListStream(engine, call, path, pattern, options);
+  }
+
+  /** As {@link #listMatching(String, String, ListOptions)}, with the client's read options. */
+  public ListStream listMatching(String path, String pattern) {
+    return listMatching(path, pattern, ListOptions.DEFAULT.withRead(call.reads()));
   }
 
   /**

@@ -1,8 +1,8 @@
 package io.cadastre.cli.base;
 
-import io.cadastre.cli.format.Glob;
 import io.cadastre.cli.format.ModeText;
 import io.cadastre.core.inode.ModeChange;
+import io.cadastre.core.path.Glob;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 

@@ -1,18 +1,22 @@
 package io.cadastre.cli.base;
 
-import io.cadastre.cli.format.Glob;
 import io.cadastre.client.Answer;
 import io.cadastre.client.ListStream;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.Page;
 import io.cadastre.core.api.proto.FileStatus;
-import io.cadastre.core.inode.proto.InodeKind;
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Option;
 
 /**
@@ -51,7 +55,7 @@ public final class PathPatterns {
     return expanded;
   }
 
-  /** The status of a match as its directory's listing returned it. Empty for any other path. */
+  /** The status of a match as the listing returned it. Empty for any other path. */
   public Optional<Answer<FileStatus>> listedStatus(NamespacePath path) {
     return Optional.ofNullable(listed.get(path));
   }
@@ -62,64 +66,66 @@ public final class PathPatterns {
   }
 
   private List<NamespacePath> matches(MetadataClient client, NamespacePath pattern) {
-    List<NamespacePath> found = List.of(NamespacePath.ROOT);
-    for (int i = 0; i < pattern.depth(); i++) {
-      String name = pattern.component(i);
-      boolean last = i == pattern.depth() - 1;
-      List<NamespacePath> next = new ArrayList<>();
-      for (NamespacePath directory : found) {
-        NamespacePath child = directory.child(name);
-        boolean brackets = name.indexOf('[') >= 0;
-        if (isPattern(name) || (brackets && !exists(client, child))) {
-          addMatches(client, next, directory, name, last);
-        } else if (brackets || !last || exists(client, child)) {
-          next.add(child);
-        }
-      }
-      found = next;
+    List<ShellPattern> names =
+        IntStream.range(0, pattern.depth())
+            .mapToObj(level -> new ShellPattern(pattern.component(level)))
+            .toList();
+    int top = 0;
+    while (names.get(top).isName()
+        || (names.get(top).prefersName() && exists(client, pattern.ancestor(top + 1)))) {
+      top++;
     }
-    return found;
+    try {
+      return matchesBelow(client, pattern, names, top);
+    } catch (MetadataException e) {
+      if (e.code() == ErrorCode.NOT_FOUND || e.code() == ErrorCode.NOT_A_DIRECTORY) {
+        return List.of();
+      }
+      throw e;
+    }
   }
 
   private static boolean exists(MetadataClient client, NamespacePath path) {
     return client.exists(path.toString()).value();
   }
 
-  private static Glob glob(String name) {
-    try {
-      return Glob.of(name);
-    } catch (IllegalArgumentException e) {
-      throw CliFailure.usage(e.getMessage());
-    }
-  }
-
-  private void addMatches(
-      MetadataClient client,
-      List<NamespacePath> found,
-      NamespacePath directory,
-      String name,
-      boolean last) {
-    Glob glob = glob(name);
-    if (!PathKind.isDirectory(client, directory)) {
-      return;
-    }
-    try (ListStream pages =
-        client.listByPrefix(directory.toString(), name.split("[*?\\[\\\\]", 2)[0])) {
+  /**
+   * @param top the number of components before the first wildcard
+   */
+  private List<NamespacePath> matchesBelow(
+      MetadataClient client, NamespacePath pattern, List<ShellPattern> names, int top) {
+    String relative =
+        names.stream().skip(top).map(ShellPattern::forListing).collect(Collectors.joining("/"));
+    List<NamespacePath> found = new ArrayList<>();
+    // The directories that have an entry whose name is a component with brackets.
+    Set<NamespacePath> withName = new HashSet<>();
+    try (ListStream pages = client.listMatching(pattern.ancestor(top).toString(), relative)) {
       while (pages.hasNext()) {
         Page page = pages.next();
         for (FileStatus entry : page.entries()) {
-          if (glob.matchesVisible(entry.getName())
-              && (last || entry.getKind() == InodeKind.DIRECTORY)) {
-            NamespacePath match = directory.child(entry.getName());
-            found.add(match);
-            if (last) {
-              listed.put(match, new Answer<>(entry, page.served()));
-            }
+          NamespacePath path = NamespacePath.of(entry.getPath());
+          int level = path.depth() - 1;
+          if (names.get(level).prefersName() && path.name().equals(pattern.component(level))) {
+            withName.add(path.parent());
+          }
+          if (path.depth() == pattern.depth()
+              && IntStream.range(top, path.depth())
+                  .allMatch(each -> names.get(each).matches(path.component(each)))) {
+            found.add(path);
+            listed.put(path, new Answer<>(entry, page.served()));
           }
         }
         requireBound(found);
       }
     }
+    found.removeIf(
+        path ->
+            IntStream.range(top, path.depth())
+                .anyMatch(
+                    level ->
+                        withName.contains(path.ancestor(level))
+                            && !path.component(level).equals(pattern.component(level))));
+    return found;
   }
 
   private static void requireBound(List<NamespacePath> paths) {

@@ -10,8 +10,10 @@ import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.path.NamespacePath;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Walks the pages of a listing and gives each entry its whole path. */
 final class Listing {
@@ -35,8 +37,20 @@ final class Listing {
    * outlasts its view or its master resumes on a newer state.
    */
   void forEachPage(ListOptions options, Consumer<List<Entry>> consumer) {
+    forEachPage(options, resuming -> client.list(path.toString(), resuming), consumer);
+  }
+
+  /** The same, for the entries down to a depth. */
+  void forEachPage(ListOptions options, int levels, Consumer<List<Entry>> consumer) {
+    String pattern = String.join("/", Collections.nCopies(levels, "*"));
+    forEachPage(
+        options, resuming -> client.listMatching(path.toString(), pattern, resuming), consumer);
+  }
+
+  private void forEachPage(
+      ListOptions options, Function<ListOptions, ListStream> open, Consumer<List<Entry>> consumer) {
     known = options.read().withLoadType(LoadType.NEVER).withSyncIntervalMillis(-1);
-    try (ListStream pages = client.list(path.toString(), options.withAllowNewerView(true))) {
+    try (ListStream pages = open.apply(options.withAllowNewerView(true))) {
       while (pages.hasNext()) {
         Page page = pages.next();
         staleness.look(page);

@@ -15,12 +15,14 @@ import java.util.function.Consumer;
  * Lists a subtree in the order of a recursive listing, down to a maximum depth, and continues after
  * directories that the caller may not read.
  *
- * <p>A recursive listing can do neither, but takes only one request. So the walk uses it wherever
- * the depth is unlimited, and lists single directories only on the way to a refusal. Used by one
- * thread, once.
+ * <p>It takes one listing, which ends at a refusal. So it lists single directories on the way to
+ * each refusal, and reports it. Used by one thread, once.
  */
 final class TreeWalk {
   static final int UNLIMITED = Integer.MAX_VALUE;
+
+  /** No path has more components. */
+  private static final int MAX_DEPTH = NamespacePath.MAX_PATH_BYTES / 2;
 
   private final MetadataClient client;
   private final ListOptions options;
@@ -69,9 +71,13 @@ final class TreeWalk {
       listing.forEachPage(options, this::emit);
       return;
     }
-    if (levels == UNLIMITED && !hasEntered(path.toString())) {
+    if (!hasEntered(path.toString())) {
       try {
-        listing.forEachPage(options.withRecursive(true), this::emit);
+        if (levels >= MAX_DEPTH) {
+          listing.forEachPage(options.withRecursive(true), this::emit);
+        } else {
+          listing.forEachPage(options, levels, this::emit);
+        }
         return;
       } catch (MetadataException e) {
         if (!isRefusal(e)) {

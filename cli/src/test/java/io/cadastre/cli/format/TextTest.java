@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.path.Glob;
 import io.cadastre.core.testing.Waits;
 import java.time.Instant;
 import java.time.ZoneId;

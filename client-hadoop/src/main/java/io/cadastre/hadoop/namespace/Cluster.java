@@ -303,9 +303,23 @@ public final class Cluster {
    * Lists a directory at one state. The caller has seen nothing yet, so a broken listing restarts.
    */
   public List<ListedEntry> listAll(String path) throws IOException {
+    return listAll(path, listing(path, false, null));
+  }
+
+  /**
+   * Like {@link #listAll}, for what matches a pattern or its first components below a directory.
+   */
+  public List<ListedEntry> listMatching(String path, String pattern) throws IOException {
+    Map<String, String> parameters = reading(path);
+    parameters.put("pattern", pattern);
+    return listAll(path, parameters);
+  }
+
+  private List<ListedEntry> listAll(String path, Map<String, String> parameters)
+      throws IOException {
     return masters.lines(
         "/v1/list",
-        listing(path, false, null),
+        parameters,
         listHeaders,
         response -> {
           List<ListedEntry> entries = new ArrayList<>();

@@ -62,6 +62,11 @@ public final class ServedReads {
     counts.of(mount).listing(pages(mount, entries));
   }
 
+  /** The same, if a bare client would also have listed this many subdirectories. */
+  public void listing(MountPoint mount, long entries, long subdirectories) {
+    counts.of(mount).listing(Math.max(pages(mount, entries), 1 + subdirectories));
+  }
+
   /** A read of everything below a directory. It counts for each mount in it. */
   public void subtree(AppliedView view, NamespacePath top) {
     if (view.mounts().resolve(top).isPresent() || view.mounts().holdsMountBelow(top)) {

@@ -18,6 +18,7 @@ import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.core.path.PathPattern;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.access.Caller;
 import io.cadastre.server.access.PathResolver;
@@ -236,7 +237,9 @@ public final class NamespaceReads {
             .orElseGet(() -> ReadNeed.ofState(recency, arrivalNanos, deadlineNanos));
     Executor turns = caller.share().on(scans);
     boolean tables =
-        request.getRecursive() && need.depth() == SyncDepth.ALL && need.sync().getFreshTables();
+        (request.getRecursive() || !request.getPattern().isEmpty())
+            && need.depth() == SyncDepth.ALL
+            && need.sync().getFreshTables();
     return answer(
         need,
         pass ->
@@ -282,7 +285,11 @@ public final class NamespaceReads {
       tables = TableSearch.below(view, resolver, resolver.resolve(view, need.path(), caller));
     }
     CompletableFuture<ReadPass> all = CompletableFuture.completedFuture(pass);
+    PathPattern pattern = need.query().pattern();
     for (NamespacePath table : tables) {
+      if (pattern != null && !pattern.selectsAllBelow(need.path(), table)) {
+        continue;
+      }
       all =
           all.thenCompose(
               earlier ->
@@ -364,10 +371,35 @@ public final class NamespaceReads {
             .setEpoch(view.recoveryEpoch())
             .setAgeMillis(pass.ageMillis())
             .setStaleReason(pass.staleReason());
-    if (need.path() != null && need.depth() != SyncDepth.SELF) {
-      SkippedEntries.report(view, resolver, need.path(), need.depth() == SyncDepth.ALL, served);
+    if (need.path() != null && need.query().pattern() != null) {
+      reportSkippedOfSteps(view, need.query(), served);
+    } else if (need.path() != null) {
+      reportSkipped(view, need.query(), served);
     }
     return served.build();
+  }
+
+  private void reportSkipped(AppliedView view, Query query, ServedAt.Builder served) {
+    if (query.depth() != SyncDepth.SELF) {
+      SkippedEntries.report(view, resolver, query.path(), query.depth() == SyncDepth.ALL, served);
+    }
+  }
+
+  /** Counts the skipped entries of all directories that a pattern lists, and names the first. */
+  private void reportSkippedOfSteps(AppliedView view, Query query, ServedAt.Builder served) {
+    ServedAt.Builder subtree = ServedAt.newBuilder();
+    reportSkipped(view, query, subtree);
+    if (subtree.getSkippedEntries() > 0) {
+      sync.forEachStep(
+          view,
+          query,
+          step -> {
+            long earlier = served.getSkippedEntries();
+            ServedAt.Builder own = earlier == 0 ? served : ServedAt.newBuilder();
+            reportSkipped(view, step, own);
+            served.setSkippedEntries(earlier + own.getSkippedEntries());
+          });
+    }
   }
 
   private FileStatus.Builder status(

@@ -9,6 +9,7 @@ import io.cadastre.core.api.proto.Silence;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.core.path.PathPattern;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.ApplyEngine;
 import io.cadastre.journal.raft.JournalMember;
@@ -169,18 +170,7 @@ public final class ReadIndexService {
                 sync.beforeRead(
                         leadership,
                         new User(request.getUser(), request.getSuperuser()),
-                        new Query(
-                                NamespacePath.of(request.getPath()),
-                                SyncDepth.valueOf(request.getDepth().name()),
-                                request.getSync(),
-                                !request.getSkipUploads())
-                            .within(
-                                new Window(
-                                    request.getWindowAfter(),
-                                    request.getWindowPrefix(),
-                                    request.getWindowEntries() == 0
-                                        ? Long.MAX_VALUE
-                                        : request.getWindowEntries())),
+                        query(request),
                         deadline)
                     .thenCompose(
                         checked ->
@@ -191,6 +181,18 @@ public final class ReadIndexService {
                 CompareResponse.newBuilder()
                     .setError(ErrorInfos.toProto(MetadataExceptions.unwrap(failure)))
                     .build());
+  }
+
+  private static Query query(CompareRequest request) {
+    long entries = request.getWindowEntries() == 0 ? Long.MAX_VALUE : request.getWindowEntries();
+    String pattern = request.getPattern();
+    return new Query(
+            NamespacePath.of(request.getPath()),
+            SyncDepth.valueOf(request.getDepth().name()),
+            request.getSync(),
+            !request.getSkipUploads())
+        .within(new Window(request.getWindowAfter(), request.getWindowPrefix(), entries))
+        .matching(pattern.isEmpty() ? null : new PathPattern(pattern, request.getBelowMatches()));
   }
 
   private CompareResponse compared(Leadership leadership, CompareRequest request, Verdict checked) {

@@ -7,6 +7,7 @@ import io.cadastre.core.api.proto.CompareResponse;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.core.path.PathPattern;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.ApplyEngine;
 import io.cadastre.server.sync.freshness.Coverage;
@@ -238,14 +239,19 @@ public final class ReplicaReads {
   private Verdict verdict(ReadNeed need) {
     try (AppliedView view = engine.view()) {
       long now = barriers.clusterMillis(view.clusterMillis());
-      return sync.check(view, need.user(), need.query(), now);
+      return need.query().pattern() == null
+          ? sync.check(view, need.user(), need.query(), now)
+          : sync.checkPattern(view, need.user(), need.query(), now, need.recency().isLocal());
     }
   }
 
   private static CompareRequest question(ReadNeed need) {
     long left = TimeUnit.NANOSECONDS.toMillis(need.deadlineNanos() - System.nanoTime());
     Window window = need.query().window();
+    PathPattern pattern = need.query().pattern();
     return CompareRequest.newBuilder()
+        .setPattern(pattern == null ? "" : pattern.text())
+        .setBelowMatches(pattern != null && pattern.belowMatches())
         .setPath(need.path().toString())
         .setDepth(CompareRequest.Depth.valueOf(need.depth().name()))
         .setSync(need.sync())

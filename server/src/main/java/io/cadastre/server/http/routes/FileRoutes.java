@@ -83,11 +83,21 @@ final class FileRoutes {
                 optional(
                     "after",
                     Field.Type.TEXT,
-                    "Like `startAfter`, but resumes a listing. It syncs again only in a large directory, and not with `recursive`."),
+                    "Like `startAfter`, but resumes a listing. It syncs again only in a large directory, and not with `recursive` or `pattern`."),
                 optional(
                     "prefix",
                     Field.Type.TEXT,
                     "Only the entries whose names begin with this text. Not with `recursive`."),
+                optional(
+                    "pattern",
+                    Field.Type.TEXT,
+                    "Only the entries below the path that match this pattern or its first components,"
+                        + " such as `day=*/*.csv`. With `recursive`, also everything below each match."),
+                optional(
+                    "skipRefused",
+                    Field.Type.FLAG,
+                    "With `pattern`: continues after a subdirectory that the caller or the master may"
+                        + " not list, instead of failing."),
                 optional(
                     "fields",
                     Field.Type.TEXT,

@@ -95,12 +95,18 @@ final class ListResource implements Route.Resource {
     Arguments arguments = exchange.arguments();
     NamespacePath path = arguments.path("path");
     ReadFields.Level level = ReadFields.level(arguments);
+    String pattern = arguments.text("pattern");
+    boolean skipsRefused = arguments.flag("skipRefused");
+    if (skipsRefused && pattern.isEmpty()) {
+      throw MetadataException.invalid("skipRefused", "needs the parameter `pattern`");
+    }
     ListRequest.Builder request =
         ListRequest.newBuilder()
             .setPath(path.toString())
             .setCaller(exchange.caller())
             .setRecursive(arguments.flag("recursive"))
-            .setSync(ReadFields.longSync(exchange))
+            .setSync(ReadFields.longSync(exchange).toBuilder().setSkipRefused(skipsRefused))
+            .setPattern(pattern)
             .setNamePrefix(prefix(exchange))
             .setLimit(arguments.count("limit").orElse(0L))
             .setReadLevel(level.level())
@@ -123,7 +129,8 @@ final class ListResource implements Route.Resource {
               ListToken.newBuilder()
                   .setPath(path.toString())
                   .setRecursive(request.getRecursive())
-                  .setUnsynced(!request.getRecursive())
+                  .setPattern(pattern)
+                  .setUnsynced(!request.getRecursive() && pattern.isEmpty())
                   .setAfter(below(path, after, "after"))
                   .build()
                   .toByteString());

@@ -22,7 +22,7 @@ record CurrentAccess(Supplier<AppliedView> newest, PathResolver resolver, Caller
    * @param checkedIndex the state in which the caller is known to have this permission
    * @throws MetadataException PERMISSION_DENIED
    */
-  void checkListable(NamespacePath top, String relative, long checkedIndex) {
+  void checkListable(NamespacePath top, String relative, int permissions, long checkedIndex) {
     if (caller.superuser()) {
       return;
     }
@@ -34,9 +34,7 @@ record CurrentAccess(Supplier<AppliedView> newest, PathResolver resolver, Caller
             .filter(found -> found.exists() && found.isDirectory())
             .map(Resolution::body)
             .ifPresent(
-                body ->
-                    Permissions.check(
-                        caller, directory, InodeAccess.of(body), ReadableTotals.LIST));
+                body -> Permissions.check(caller, directory, InodeAccess.of(body), permissions));
       }
     } catch (MetadataException e) {
       // A rename can make a path too long to name. Its ancestors have been checked.

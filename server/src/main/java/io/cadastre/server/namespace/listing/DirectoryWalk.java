@@ -7,13 +7,16 @@ import io.cadastre.core.block.EntryBlock;
 import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
+import io.cadastre.core.path.NamePattern;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.core.path.PathPattern;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.server.access.Caller;
 import io.cadastre.server.access.Permissions;
 import io.cadastre.server.cache.BlockCache;
+import io.cadastre.server.sync.freshness.Window;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.LongPredicate;
@@ -22,7 +25,8 @@ import java.util.function.Supplier;
 /**
  * Iterates over the entries of a directory in key order, in slices of blocks. In a recursive walk,
  * each directory is a slice of its own, and its contents follow immediately. The walk reads one
- * view, and holds one block for each level. Used by one thread at a time.
+ * view, and holds one block for each level. With a pattern, it leaves out the entries that do not
+ * match at their level. Used by one thread at a time.
  */
 public final class DirectoryWalk {
   /** What is walked, and for whom. */
@@ -37,11 +41,18 @@ public final class DirectoryWalk {
   private boolean entering;
 
   private String namePrefix = "";
+  private PathPattern pattern;
+  private boolean skipsRefused;
+  private long matchedDirectories;
 
   private static final class Level {
     final long directoryId;
     final String prefix;
     final String after;
+
+    /** Null if all names are wanted. */
+    NamePattern names;
+
     EntryBlock block;
     int next;
 
@@ -70,6 +81,7 @@ public final class DirectoryWalk {
    */
   public DirectoryWalk in(long directoryId, String after, boolean enters) {
     long id = directoryId;
+    int depth = 0;
     String prefix = "";
     for (String name : after.isEmpty() ? new String[0] : after.split("/")) {
       push(id, prefix, name);
@@ -78,10 +90,10 @@ public final class DirectoryWalk {
       if (row == null
           || !scope.recursive()
           || !InodeRow.isDirectory(row)
-          || (!enters && relative.equals(after))) {
+          || (!enters && relative.equals(after))
+          || !mayEnter(depth++, name, relative, () -> InodeRow.body(row))) {
         return this;
       }
-      checkReadable(relative, () -> InodeRow.body(row));
       id = InodeRow.id(row);
       prefix = relative + "/";
     }
@@ -95,6 +107,19 @@ public final class DirectoryWalk {
     return this;
   }
 
+  /**
+   * Walks only what a pattern selects. The walk must be recursive.
+   *
+   * @param selected null for everything
+   * @param skip whether to leave out the contents of directories that the caller may not list. A
+   *     whole subtree is still complete, or the walk fails
+   */
+  DirectoryWalk matching(PathPattern selected, boolean skip) {
+    pattern = selected;
+    skipsRefused = selected != null && skip;
+    return this;
+  }
+
   /** Walks one file of the top directory. */
   DirectoryWalk onlyFile(String name, byte[] row) {
     levels.push(new Level(0, "", ""));
@@ -103,9 +128,20 @@ public final class DirectoryWalk {
   }
 
   private void push(long directoryId, String prefix, String after) {
-    if (!skipped.test(directoryId)) {
-      levels.push(new Level(directoryId, prefix, after));
+    if (skipped.test(directoryId)) {
+      return;
     }
+    NamePattern names = pattern == null ? null : pattern.at(depth(prefix));
+    if (names == null || names.matchesAll()) {
+      levels.push(new Level(directoryId, prefix, after));
+    } else {
+      levels.push(new Level(directoryId, prefix, Window.start(after, names.prefix())));
+      levels.element().names = names;
+    }
+  }
+
+  private static int depth(String prefix) {
+    return (int) prefix.chars().filter(c -> c == '/').count();
   }
 
   /**
@@ -127,7 +163,10 @@ public final class DirectoryWalk {
         if (size > 0) {
           return slice(block, level.next, size);
         }
-        if (NamespacePath.compareNames(block.names().get(level.next++), namePrefix) > 0) {
+        String name = block.names().get(level.next++);
+        if (level.names != null
+            ? level.names.endsBefore(name)
+            : NamespacePath.compareNames(name, namePrefix) > 0) {
           levels.pop();
         }
         continue;
@@ -136,18 +175,33 @@ public final class DirectoryWalk {
         levels.pop();
       } else {
         String after = block == null ? level.after : block.names().get(block.count() - 1);
-        level.block = scope.blocks().get(scope.view(), level.directoryId, after, wanted);
+        long rows = level.names == null ? wanted : Long.MAX_VALUE;
+        level.block = scope.blocks().get(scope.view(), level.directoryId, after, rows);
         level.next = 0;
       }
     }
     return null;
   }
 
-  /** How many of the next entries have the prefix. */
+  /** How many of the next entries have a wanted name. */
   private int countNamed(Level level, int limit) {
+    if (level.names != null) {
+      return countMatching(level, limit);
+    }
     int count = namePrefix.isEmpty() ? limit : 0;
     while (count < limit && level.block.names().get(level.next + count).startsWith(namePrefix)) {
       count++;
+    }
+    return count;
+  }
+
+  /** Stops after a directory, where the slice ends anyway. */
+  private static int countMatching(Level level, int limit) {
+    int count = 0;
+    while (count < limit && level.names.matches(level.block.names().get(level.next + count))) {
+      if (level.block.style(level.next + count++).directory()) {
+        break;
+      }
     }
     return count;
   }
@@ -166,20 +220,56 @@ public final class DirectoryWalk {
 
   private void enter(Level parent) {
     int index = parent.next - 1;
-    String relative = parent.prefix + parent.block.names().get(index);
-    checkReadable(relative, parent.block.style(index)::body);
-    push(parent.block.get(Column.ID, index), relative + "/", "");
+    String name = parent.block.names().get(index);
+    String relative = parent.prefix + name;
+    int depth = pattern == null ? 0 : depth(parent.prefix);
+    if (mayEnter(depth, name, relative, parent.block.style(index)::body)) {
+      matchedDirectories += pattern != null && !pattern.selectsAllFrom(depth) ? 1 : 0;
+      push(parent.block.get(Column.ID, index), relative + "/", "");
+    }
   }
 
-  private void checkReadable(String relative, Supplier<InodeBody> directory) {
-    if (!scope.caller().superuser()) {
-      NamespacePath top = scope.top();
-      Permissions.check(
-          scope.caller(),
-          NamespacePath.of(top.isRoot() ? "/" + relative : top + "/" + relative),
-          InodeAccess.of(directory.get()),
-          ReadableTotals.LIST);
+  /**
+   * Whether the walk shows the contents of a directory.
+   *
+   * @param depth the number of directories between the top and this one
+   * @throws MetadataException PERMISSION_DENIED
+   */
+  private boolean mayEnter(int depth, String name, String relative, Supplier<InodeBody> directory) {
+    if (pattern != null && !(pattern.reaches(depth + 1) && pattern.at(depth).matches(name))) {
+      return false;
     }
+    if (scope.caller().superuser()) {
+      return true;
+    }
+    InodeAccess access = InodeAccess.of(directory.get());
+    if (skipsRefused && !pattern.selectsAllFrom(depth + 1)) {
+      return Permissions.allows(scope.caller(), access, ReadableTotals.LIST);
+    }
+    NamespacePath top = scope.top();
+    Permissions.check(
+        scope.caller(),
+        NamespacePath.of(top.isRoot() ? "/" + relative : top + "/" + relative),
+        access,
+        permissionsAt(depth + 1));
+    return true;
+  }
+
+  /** A name without wildcards is only looked up. */
+  private int permissionsAt(int depth) {
+    return pattern != null && pattern.at(depth).literal().isPresent()
+        ? Permissions.EXECUTE
+        : ReadableTotals.LIST;
+  }
+
+  /** The permission bits that the caller needs on the directory of the last slice. */
+  int neededPermissions() {
+    return permissionsAt(pattern == null ? 0 : depth(prefix()));
+  }
+
+  /** The subdirectories that a client of the bare store would have listed one by one so far. */
+  long singleListings() {
+    return pattern == null || pattern.endsInSubtree() ? 0 : matchedDirectories;
   }
 
   /** The directory of the last slice, relative to the top. It is empty or ends in a slash. */

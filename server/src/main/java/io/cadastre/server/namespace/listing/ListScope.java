@@ -6,6 +6,7 @@ import io.cadastre.core.api.proto.ListToken;
 import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.core.path.PathPattern;
 import io.cadastre.core.path.StartAfter;
 import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.SyncDepth;
@@ -17,8 +18,10 @@ import java.util.function.BooleanSupplier;
  * Where a listing begins, and what it must sync first. Immutable.
  *
  * @param token the request's, or the position of a new listing
+ * @param pattern null if the request has none
  */
-public record ListScope(ListRequest request, NamespacePath path, ListToken token) {
+public record ListScope(
+    ListRequest request, NamespacePath path, ListToken token, PathPattern pattern) {
   /**
    * @throws MetadataException INVALID_ARGUMENT
    */
@@ -29,7 +32,14 @@ public record ListScope(ListRequest request, NamespacePath path, ListToken token
           "prefix",
           "expected the start of a name without a slash, in a listing that is not recursive");
     }
-    return new ListScope(request, path, token(request, path));
+    if (request.getPattern().isEmpty()) {
+      return new ListScope(request, path, token(request, path), null);
+    }
+    if (!request.getNamePrefix().isEmpty() || request.getTotals()) {
+      throw MetadataException.invalid("pattern", "cannot be combined with a prefix or totals");
+    }
+    PathPattern pattern = new PathPattern(request.getPattern(), request.getRecursive());
+    return new ListScope(request, path, token(request, path), pattern);
   }
 
   /**
@@ -57,8 +67,8 @@ public record ListScope(ListRequest request, NamespacePath path, ListToken token
     if (isSynced()) {
       return Optional.empty();
     }
-    if (request.getRecursive() || request.getTotals()) {
-      return Optional.of(new Query(path, SyncDepth.ALL, request.getSync()));
+    if (request.getRecursive() || request.getTotals() || pattern != null) {
+      return Optional.of(new Query(path, SyncDepth.ALL, request.getSync()).matching(pattern));
     }
     if (isRefresh()) {
       return Optional.of(new Query(path, SyncDepth.CHILDREN, request.getSync()));
@@ -109,6 +119,7 @@ public record ListScope(ListRequest request, NamespacePath path, ListToken token
       ListToken token = ListToken.parseFrom(request.getResumeToken());
       if (!token.getPath().equals(path.toString())
           || token.getRecursive() != request.getRecursive()
+          || !token.getPattern().equals(request.getPattern())
           || !request.getNamePrefix().startsWith(token.getNamePrefix())
           || token.getAfter().isEmpty()
           || token.getSent() < 0) {

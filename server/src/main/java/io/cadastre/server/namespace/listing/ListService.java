@@ -12,6 +12,7 @@ import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.core.path.PathPattern;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.access.Caller;
 import io.cadastre.server.access.PathResolver;
@@ -104,6 +105,7 @@ public final class ListService {
             resolution.path(),
             resolution,
             ListToken.getDefaultInstance(),
+            null,
             views.unregistered(view),
             false,
             served)) {
@@ -169,6 +171,7 @@ public final class ListService {
                 path,
                 resolution,
                 token.toBuilder().setSyncedEntries(listed.syncedEntries(partial)).build(),
+                listed.pattern(),
                 held,
                 newerView,
                 served);
@@ -189,6 +192,7 @@ public final class ListService {
       NamespacePath path,
       Resolution resolution,
       ListToken token,
+      PathPattern pattern,
       ListViews.Lease lease,
       boolean newerView,
       ServedAt served) {
@@ -208,17 +212,19 @@ public final class ListService {
             .setRecursive(request.getRecursive())
             .setSyncedEntries(token.getSyncedEntries())
             .setNamePrefix(request.getNamePrefix())
+            .setPattern(request.getPattern())
             .setTotals(totals)
             .setSent(token.getSent());
     NamespacePath top = directory ? path : path.parent();
+    boolean descends = request.getRecursive() || pattern != null;
     DirectoryWalk.Scope scope =
-        new DirectoryWalk.Scope(
-            lease.view(), resolver.blocks(), top, request.getRecursive(), caller);
+        new DirectoryWalk.Scope(lease.view(), resolver.blocks(), top, descends, caller);
     Function<LongPredicate, DirectoryWalk> walks =
         skipped -> {
           DirectoryWalk walk = new DirectoryWalk(scope, skipped);
           if (directory) {
             return walk.named(request.getNamePrefix())
+                .matching(pattern, request.getSync().getSkipRefused())
                 .in(body.getId(), Window.start(token.getAfter(), request.getNamePrefix()), true);
           }
           return token.getAfter().isEmpty() && path.name().startsWith(request.getNamePrefix())
@@ -236,8 +242,8 @@ public final class ListService {
             counted,
             shown -> choices.choice(lease.view(), shown, request.getSync()).isExact(),
             path,
-            token.getAfter().isEmpty() && request.getNamePrefix().isEmpty()),
-        request,
+            token.getAfter().isEmpty() && request.getNamePrefix().isEmpty() && pattern == null),
+        pattern == null ? request : request.toBuilder().setRecursive(true).build(),
         next,
         served.toBuilder()
             .setStateIndex(lease.view().stateIndex())

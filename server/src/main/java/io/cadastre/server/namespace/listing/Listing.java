@@ -53,7 +53,7 @@ public final class Listing implements AutoCloseable {
   private final boolean anyMounts;
   private final boolean withTotals;
 
-  /** Whether the sync has covered only the listed directory, and not its subdirectories. */
+  /** Whether the sync may have left out the subdirectories that are shown. */
   private final boolean shallow;
 
   /** Whether some subdirectories may have other sync settings than the listed one. */
@@ -149,7 +149,7 @@ public final class Listing implements AutoCloseable {
     this.sent = token.getSent();
     MountTable mounts = lease.view().mounts();
     this.anyMounts = mounts.holdsMountBelow(path);
-    this.shallow = !request.getRecursive() && !withTotals;
+    this.shallow = (!request.getRecursive() || !request.getPattern().isEmpty()) && !withTotals;
     this.mixed = shallow && (anyMounts || lease.view().policies().hasAnyBelow(path));
     this.exact = shallow && isExact(path);
   }
@@ -223,7 +223,8 @@ public final class Listing implements AutoCloseable {
       } else {
         view.mounts()
             .resolve(listed.path())
-            .ifPresent(found -> listed.counted().listing(found.mount(), entries));
+            .ifPresent(
+                found -> listed.counted().listing(found.mount(), entries, walk.singleListings()));
       }
     }
   }
@@ -273,7 +274,9 @@ public final class Listing implements AutoCloseable {
       }
       if (mayBeOld && !walk.prefix().equals(checkedPrefix)) {
         checkedPrefix = walk.prefix();
-        listed.access().checkListable(path, checkedPrefix, view().stateIndex());
+        listed
+            .access()
+            .checkListable(path, checkedPrefix, walk.neededPermissions(), view().stateIndex());
       }
       String directory = top + walk.prefix();
       int added =

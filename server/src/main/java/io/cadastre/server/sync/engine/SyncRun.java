@@ -32,6 +32,7 @@ import io.cadastre.server.transaction.SteppedIntent;
 import io.cadastre.ufs.spi.UfsException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
@@ -142,6 +143,12 @@ public final class SyncRun {
     return this;
   }
 
+  /** As {@link #limitedTo}, and requests no page beyond the limit. */
+  public SyncRun strictlyLimitedTo(int pages) {
+    context.run().tentative = true;
+    return limitedTo(pages);
+  }
+
   /** For a call, whose retry can use what the run has done. */
   public SyncRun outlivingCallers() {
     context.run().outlivesCallers = depth != SyncDepth.SELF;
@@ -161,7 +168,7 @@ public final class SyncRun {
    */
   public long compareSiblings(List<String> names) throws InterruptedException {
     context.retries().stop();
-    run(
+    runOnPart(
         () -> {
           context
               .directoryId(target.path())
@@ -172,6 +179,21 @@ public final class SyncRun {
         });
     return context.progress().sum(Count.FILES)
         / Math.max(1, context.progress().sum(Count.DIRECTORIES));
+  }
+
+  /** Compares the keys of one range below the run's path, which is a known directory. */
+  public void compareKeys(KeyRange range) throws InterruptedException {
+    runOnPart(
+        () -> {
+          context.directoryId(target.path()).ifPresent(id -> planner.listPart(target, id, range));
+          work(false);
+        });
+  }
+
+  /** A change that the run finds must not outdate the rest of the subtree, which it never lists. */
+  private void runOnPart(Comparison comparison) throws InterruptedException {
+    context.run().comparesAllSince = OptionalLong.empty();
+    run(comparison);
   }
 
   /** Looks up invalid entries below the run's path, with at most this many requests at a time. */

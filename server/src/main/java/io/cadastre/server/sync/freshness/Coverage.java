@@ -37,6 +37,13 @@ public record Coverage(
     return new Coverage(path, 0, 0);
   }
 
+  /** Holds until something arrives in a subtree, or evidence outdates a part of it. */
+  public static Coverage ofSubtree(AppliedView view, Freshness freshness, NamespacePath path) {
+    long id = freshness.rules().directoryId(view, path).orElse(0L);
+    long evidence = id == 0 ? ANY_EVIDENCE : evidence(view, freshness.marks(), id, SyncDepth.ALL);
+    return new Coverage(path, view.stateIndex(), id, "", evidence);
+  }
+
   /**
    * Whether a read of this depth may be answered from a view.
    *

@@ -2,6 +2,7 @@ package io.cadastre.server.sync.freshness;
 
 import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.core.path.PathPattern;
 
 /**
  * What a read shows, and how fresh the caller wants it.
@@ -10,6 +11,8 @@ import io.cadastre.core.path.NamespacePath;
  * @param window of the path's own entries; only for the depth CHILDREN
  * @param maxEntries the sync stops after about this many entries, and the rest stays due. Only for
  *     a caller that checks the marks again
+ * @param pattern selects what is shown below the path, whose depth is then ALL; null for
+ *     everything. Its {@link PatternStep}s are checked and synced in place of this query
  */
 public record Query(
     NamespacePath path,
@@ -17,7 +20,18 @@ public record Query(
     SyncOptions options,
     boolean uploads,
     Window window,
-    long maxEntries) {
+    long maxEntries,
+    PathPattern pattern) {
+  public Query(
+      NamespacePath path,
+      SyncDepth depth,
+      SyncOptions options,
+      boolean uploads,
+      Window window,
+      long maxEntries) {
+    this(path, depth, options, uploads, window, maxEntries, null);
+  }
+
   public Query(NamespacePath path, SyncDepth depth, SyncOptions options) {
     this(path, depth, options, true);
   }
@@ -27,14 +41,18 @@ public record Query(
   }
 
   public Query within(Window part) {
-    return new Query(path, depth, options, uploads, part, maxEntries);
+    return new Query(path, depth, options, uploads, part, maxEntries, pattern);
   }
 
   public Query limitedTo(long entries) {
-    return new Query(path, depth, options, uploads, window, entries);
+    return new Query(path, depth, options, uploads, window, entries, pattern);
   }
 
   public Query withOptions(SyncOptions other) {
-    return new Query(path, depth, other, uploads, window, maxEntries);
+    return new Query(path, depth, other, uploads, window, maxEntries, pattern);
+  }
+
+  public Query matching(PathPattern selected) {
+    return new Query(path, depth, options, uploads, window, maxEntries, selected);
   }
 }

@@ -206,7 +206,7 @@ public final class Scan {
   private void release(Cut cut, long index, long millis) {
     cut.sum.requested(index, millis);
     if (--cut.holds == 0) {
-      if (partial) {
+      if (partial && cut.sum.key.isEmpty()) {
         cut.sum.setPartial();
       }
       if (cut.removal != null && !cut.claimed.get()) {

@@ -344,6 +344,13 @@ public final class Planner {
     list(new Scan(ledger, parent, parentId, false, ranges), ranges, true);
   }
 
+  /** Lists one range of a directory's keys. The directory gets no mark. */
+  public void listPart(SyncTarget directory, long id, KeyRange range) {
+    Scan scan = new Scan(ledger, directory, id, true, List.of(range));
+    scan.setPartial();
+    list(scan, List.of(range), true);
+  }
+
   /**
    * Empty if the store is to be asked for split points. That takes dozens of requests, so it is for
    * a subtree that is large, or may be and has no caller.

@@ -101,6 +101,13 @@ public final class SyncQueue {
     return new Run(leadership, request, progress, pool, SyncPace.Throttle.NONE).submit(user);
   }
 
+  /** Runs a recursive request of a few pages, which must not wait behind the long ones. */
+  public CompletableFuture<SyncProgress> submitShort(
+      Leadership leadership, User user, SyncRequest request, SyncProgress progress) {
+    return new Run(leadership, request, progress, pools.single(), SyncPace.Throttle.NONE)
+        .submit(user);
+  }
+
   /** Runs a request that mostly waits for its rate limit, on threads of its own. */
   public CompletableFuture<SyncProgress> submitThrottled(
       Leadership leadership,

@@ -162,7 +162,7 @@ public final class Reconciler {
       }
       return true;
     }
-    if (!page.flat()) {
+    if (!page.flat() || scan.isPartial()) {
       return true;
     }
     // An object of the same name replaces even a kept directory.

@@ -398,7 +398,7 @@ final class SpanJoin {
   }
 
   private Pending.Source source() {
-    if (!whole || directory.scan().isPartial()) {
+    if (!whole || (directory.scan().isPartial() && span.key().isEmpty())) {
       return Pending.Source.LOOKUP;
     }
     return span.page().flat() ? Pending.Source.SUBTREE_LISTING : Pending.Source.LISTING;

@@ -35,6 +35,9 @@ public final class RunState {
   /** Whether the run has found an unreported change, which a cache would have hidden. */
   public volatile boolean foundOutsideChange;
 
+  /** Whether the run may be given up after any page, so that a prefetched one would be wasted. */
+  public volatile boolean tentative;
+
   /** The last directory that was absent and then present, and so has to be compared again. */
   public final AtomicReference<NamespacePath> returned = new AtomicReference<>();
 

@@ -47,7 +47,7 @@ import java.util.function.Supplier;
  * The syncs that one read or change waits for, on the leader. It asks for the verdict, submits what
  * is due, and asks again until nothing is. Its steps run one after the other, and never block.
  */
-final class AccessSync {
+final class AccessSync implements Awaited {
   /** What all accesses share. */
   record Parts(
       SyncMemory memory,
@@ -102,11 +102,8 @@ final class AccessSync {
     this.readsAhead = !change && query.window().equals(Window.WHOLE);
   }
 
-  /** How far the syncs of an access have come. */
-  record Progress(long responses, long entries) {}
-
-  /** The caller waits until this time. Thread-safe. */
-  Progress keepWaiting(long untilNanos) {
+  @Override
+  public Progress keepWaiting(long untilNanos) {
     wait = new SharedRuns.Wait(wait.sinceMillis(), untilNanos);
     List<SyncProgress> runs =
         awaited.stream()
@@ -117,8 +114,8 @@ final class AccessSync {
         runs.stream().mapToLong(SyncProgress::entries).sum());
   }
 
-  /** Completes when nothing that the access shows is due. */
-  CompletableFuture<Verdict> next() {
+  @Override
+  public CompletableFuture<Verdict> next() {
     Verdict verdict;
     List<Ancestor> above = List.of();
     Optional<CompletableFuture<?>> batch = Optional.empty();

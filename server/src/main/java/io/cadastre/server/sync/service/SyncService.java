@@ -12,6 +12,7 @@ import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.mount.StaleMounts;
 import io.cadastre.server.sync.freshness.Coverage;
 import io.cadastre.server.sync.freshness.Freshness;
+import io.cadastre.server.sync.freshness.PatternStep;
 import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.ReadPaths;
 import io.cadastre.server.sync.freshness.SyncRules;
@@ -35,6 +36,8 @@ import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.server.transaction.Leadership;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 
 /** The entry point of sync: it wires the parts, and syncs what a read needs. Thread-safe. */
 public final class SyncService {
@@ -196,6 +199,42 @@ public final class SyncService {
     }
     Verdict.Due own = new Verdict.Due(query, verdict.state().read(), Verdict.Reason.EXPIRED);
     return new Verdict(List.of(own), verdict.loaded(), "", verdict.state(), List.of());
+  }
+
+  /**
+   * Like {@link #check}, for a query with a pattern. It names one due step.
+   *
+   * @param acceptsDue whether the caller needs to know if all steps are loaded, although one is due
+   */
+  public Verdict checkPattern(
+      AppliedView view, User user, Query query, long nowMillis, boolean acceptsDue) {
+    AtomicReference<Verdict> worst = new AtomicReference<>(Verdict.FRESH);
+    PatternStep.all(
+        view,
+        memory.rules(),
+        query,
+        step -> {
+          Verdict verdict = check(view, user, step, nowMillis);
+          if (!verdict.isFresh() || (worst.get().isFresh() && !verdict.staleReason().isEmpty())) {
+            worst.set(verdict);
+          }
+          return verdict.isFresh() || (acceptsDue && verdict.loaded());
+        });
+    Verdict found = worst.get();
+    List<Coverage> covered = List.of(Coverage.ofSubtree(view, freshness(null), query.path()));
+    return new Verdict(found.due(), found.loaded(), found.staleReason(), null, covered);
+  }
+
+  /** The ordinary reads that a query with a pattern stands for, in a view. */
+  public void forEachStep(AppliedView view, Query query, Consumer<Query> action) {
+    PatternStep.all(
+        view,
+        memory.rules(),
+        query,
+        step -> {
+          action.accept(step);
+          return true;
+        });
   }
 
   /**

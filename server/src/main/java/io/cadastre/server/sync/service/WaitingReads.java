@@ -54,7 +54,7 @@ final class WaitingReads {
       Leadership leadership,
       User user,
       Query query,
-      AccessSync access,
+      Awaited access,
       CompletableFuture<Verdict> result) {
     Access reportedAt(long responses) {
       return new Access(id, reports + 1, responses, leadership, user, query, access, result);
@@ -77,8 +77,7 @@ final class WaitingReads {
         TimeUnit.MILLISECONDS.toNanos(Integer.toUnsignedLong(options.getProgressMillis()));
     if (options.getAllowStale()) {
       long now = System.nanoTime();
-      return new AccessSync(parts, leadership, user, query, now + (deadlineNanos - now) / 2, false)
-          .next();
+      return Awaited.ofRead(parts, leadership, user, query, now + (deadlineNanos - now) / 2).next();
     }
     String progressId = options.getProgressId();
     int end = progressId.indexOf(END_OF_READ_ID);
@@ -87,7 +86,7 @@ final class WaitingReads {
     if (earlier != null && earlier.query().equals(query)) {
       return resume(earlier, periodNanos, deadlineNanos);
     }
-    AccessSync access = new AccessSync(parts, leadership, user, query, deadlineNanos, false);
+    Awaited access = Awaited.ofRead(parts, leadership, user, query, deadlineNanos);
     CompletableFuture<Verdict> result = access.next();
     if (result.isDone()) {
       return result;
@@ -154,7 +153,7 @@ final class WaitingReads {
               if (ended) {
                 return read.result();
               }
-              AccessSync.Progress progress = read.access().keepWaiting(deadlineNanos);
+              Awaited.Progress progress = read.access().keepWaiting(deadlineNanos);
               // The count starts again when the run that the read has waited behind ends.
               boolean advanced =
                   progress.responses() > 0 && progress.responses() != read.reported();
@@ -169,7 +168,7 @@ final class WaitingReads {
   }
 
   private static MetadataException running(
-      Access read, AccessSync.Progress progress, boolean resumable) {
+      Access read, Awaited.Progress progress, boolean resumable) {
     // The caller may turn out to have no right to the directory, or to its size.
     String text =
         read.user().operator()

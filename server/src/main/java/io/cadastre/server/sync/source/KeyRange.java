@@ -1,6 +1,7 @@
 package io.cadastre.server.sync.source;
 
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.server.sync.freshness.Window;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -15,12 +16,21 @@ import java.util.List;
 public record KeyRange(String startAfter, String endAt) {
   public static final KeyRange ALL = new KeyRange("", null);
 
+  private static final String AFTER_ALL_NAMES =
+      Character.toString(Character.MAX_CODE_POINT)
+          .repeat(NamespacePath.MAX_COMPONENT_BYTES / 4 + 1);
+
   /** The smallest range with all keys of these directories, whose ends are in their parents. */
   public static KeyRange around(List<String> paths) {
     Comparator<String> order = NamespacePath::compareNames;
     return new KeyRange(
         Collections.min(paths.stream().map(KeyRange::before).toList(), order),
         Collections.max(paths.stream().map(path -> path + (char) ('/' + 1)).toList(), order));
+  }
+
+  /** A range with all keys that begin with the start of a name. */
+  public static KeyRange withPrefix(String prefix) {
+    return new KeyRange(Window.start("", prefix), prefix + AFTER_ALL_NAMES);
   }
 
   /** A key before those of a directory, and after those of siblings such as {@code path-b}. */

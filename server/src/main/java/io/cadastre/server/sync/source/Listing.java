@@ -143,7 +143,7 @@ public final class Listing implements AutoCloseable {
 
     @Override
     public boolean prefetches() {
-      return prefetches;
+      return prefetches && !context.run().tentative;
     }
 
     @Override

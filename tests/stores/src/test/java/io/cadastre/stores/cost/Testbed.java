@@ -95,7 +95,8 @@ final class Testbed implements AutoCloseable {
           return response;
         });
     master =
-        TestMaster.in(directory.resolve("master")).caching()
+        TestMaster.in(directory.resolve("master"))
+            .caching()
             .withInMemoryJournal()
             .withClusterTime(time)
             .withHttp()
@@ -160,6 +161,10 @@ final class Testbed implements AutoCloseable {
     action.run();
     awaitIdle();
     return List.copyOf(requests);
+  }
+
+  URI endpoint() {
+    return server.endpoint();
   }
 
   String http(String path) {

@@ -1,4 +1,4 @@
-package io.cadastre.cli.format;
+package io.cadastre.core.path;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -82,15 +82,9 @@ public final class Glob {
   }
 
   private static int appendSet(StringBuilder regex, String glob, int open) {
-    int first = open + 1;
-    boolean negated =
-        first < glob.length() && (glob.charAt(first) == '!' || glob.charAt(first) == '^');
-    int start = negated ? first + 1 : first;
-    // A bracket right behind the opening one is a member of the set.
-    int close = glob.indexOf(']', start + 1);
-    if (close < 0) {
-      throw new IllegalArgumentException("'" + glob + "' is not a valid pattern: unclosed [");
-    }
+    boolean negated = isNegated(glob, open);
+    int start = negated ? open + 2 : open + 1;
+    int close = endOfToken(glob, open) - 1;
     regex.append(negated ? "[^" : "[");
     for (int i = start; i < close; i++) {
       char c = glob.charAt(i);
@@ -98,6 +92,27 @@ public final class Glob {
       regex.append(Character.isLetterOrDigit(c) || range || c > 127 ? "" : "\\").append(c);
     }
     regex.append(']');
+    return close + 1;
+  }
+
+  private static boolean isNegated(String glob, int open) {
+    return glob.startsWith("[!", open) || glob.startsWith("[^", open);
+  }
+
+  /**
+   * The index after the set, the escaped character or the other character at an index.
+   *
+   * @throws IllegalArgumentException if a bracket is not closed
+   */
+  public static int endOfToken(String glob, int index) {
+    if (glob.charAt(index) != '[') {
+      return Math.min(glob.length(), index + (glob.charAt(index) == '\\' ? 2 : 1));
+    }
+    // A bracket directly after the opening one is a member of the set.
+    int close = glob.indexOf(']', index + (isNegated(glob, index) ? 3 : 2));
+    if (close < 0) {
+      throw new IllegalArgumentException("'" + glob + "' is not a valid pattern: unclosed [");
+    }
     return close + 1;
   }
 

@@ -66,8 +66,7 @@ public final class HiddenEntries {
       NamespacePath path = known.path().ancestor(known.existingDepth() + 1);
       throw new MetadataException(
               ErrorCode.OUT_OF_SYNC,
-              "The directory was excluded, and has not been loaded since; run `cadastre fs load-metadata -F` on it: "
-                  + path)
+              "The directory was excluded, and has not been loaded since; try again: " + path)
           .with("path", path)
           .with(ErrorInfos.STALE, path);
     }

@@ -17,23 +17,32 @@ import io.cadastre.server.sync.service.SyncService;
 import io.cadastre.server.transaction.CallContext;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.Operation;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 
 /**
  * The syncs and attempts of one change. The paths that it depends on are synced first if they are
  * due. A new path in a bucket is not, because the store looks it up under the change's lock anyway.
  * That path is synced only after a refusal, and the change is planned again if the sync has found
  * something. An upload is always planned again, because it then may replace an object that is still
- * not loaded. Its steps run one after the other, and never block.
+ * not loaded.
+ *
+ * <p>If the store refuses a change because it differs from the namespace, the difference is
+ * recorded, and the change is planned again. A change that deletes or replaces contents is not: its
+ * caller may have decided from the stale entries, and can repeat it. The steps run one after the
+ * other, and never block.
  */
 final class ChangeRun {
   private static final CompletableFuture<String> NOTHING = CompletableFuture.completedFuture("");
+
+  /** Each attempt of a batch can meet another difference. */
+  private static final int MAX_DIFFERENCES = 8;
 
   private final Leadership leadership;
   private final CallContext call;
@@ -46,7 +55,8 @@ final class ChangeRun {
   /** The paths whose sync waits for a refusal, with the number of their components that exist. */
   private final Map<NamespacePath, Integer> postponed = new LinkedHashMap<>();
 
-  private boolean maySyncAbove;
+  /** Where the store has differed. A second refusal there is final. */
+  private final Set<List<NamespacePath>> recorded = new HashSet<>();
 
   ChangeRun(
       Leadership leadership,
@@ -63,8 +73,6 @@ final class ChangeRun {
     this.paths = paths;
     this.sync = sync;
     this.filter = filter;
-    this.maySyncAbove =
-        request.getCreateFile().getParents() || request.getCreateDirectory().getParents();
     try (AppliedView view = leadership.view()) {
       for (NamespacePath path : paths) {
         boolean inBucket =
@@ -143,16 +151,15 @@ final class ChangeRun {
     if (refusal.advice().outcome() != RetryAdvice.Outcome.FAILED) {
       return CompletableFuture.completedFuture(false);
     }
-    if (maySyncAbove && refusal.code() == ErrorCode.OUT_OF_SYNC) {
-      // A create with parents finds out only in the store that a known directory has vanished.
-      maySyncAbove = false;
-      List<NamespacePath> above =
-          paths.stream()
-              .flatMap(path -> IntStream.range(1, path.depth()).mapToObj(path::ancestor))
-              .toList();
-      return syncPaths(above, SyncOptions.newBuilder().setIntervalMillis(0).build())
-          .thenApply(unused -> true);
-    }
+    return syncPostponed(refusal)
+        .thenCompose(
+            again ->
+                again
+                    ? CompletableFuture.completedFuture(true)
+                    : recordDifference(StoreDifference.places(refusal, paths)));
+  }
+
+  private CompletableFuture<Boolean> syncPostponed(MetadataException refusal) {
     if (postponed.isEmpty() || refusal.code().fault() == ErrorCode.Fault.STORE) {
       return CompletableFuture.completedFuture(false);
     }
@@ -162,6 +169,36 @@ final class ChangeRun {
     operation.setSyncPostponed(false);
     return syncPaths(due, request.getChangeSync())
         .thenApply(unused -> request.getCreateFile().getOverwrite() || hasChanged(before));
+  }
+
+  private CompletableFuture<Boolean> recordDifference(List<NamespacePath> places) {
+    if (places.isEmpty() || !recorded.add(places)) {
+      return CompletableFuture.completedFuture(false);
+    }
+    StoreDifference difference =
+        new StoreDifference(leadership, sync.freshness(leadership).rules(), syncs());
+    CompletableFuture<?> done =
+        request.getDelete().getRecursive()
+            ? difference.recordBelow(call, places.get(0))
+            : difference.record(places);
+    if (!destroysNothing() || recorded.size() > MAX_DIFFERENCES) {
+      return done.handle((unused, failure) -> false);
+    }
+    return done.handle(
+        (unused, failure) -> {
+          if (failure != null) {
+            throw filter.syncError(call.caller(), paths, failure);
+          }
+          return true;
+        });
+  }
+
+  private boolean destroysNothing() {
+    return request.hasCreateFile()
+        || request.hasCreateDirectory()
+        || request.hasBeginUploads()
+        || request.hasSetAttributes()
+        || (request.hasRename() && !request.getRename().getOverwrite());
   }
 
   private boolean hasChanged(Map<NamespacePath, Integer> existing) {

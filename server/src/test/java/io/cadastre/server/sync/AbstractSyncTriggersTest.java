@@ -674,37 +674,24 @@ public abstract class AbstractSyncTriggersTest {
   }
 
   @Test
-  void withinTheIntervalChangesAreDecidedOnWhatIsKnown() {
+  void withinTheIntervalChangesRecordTheDifferencesThatTheyMeet() {
     setInterval("1h");
     changesMeetTheStore();
-    isKnown(BEFORE);
-    inTheEndAllIsSeen();
   }
 
   @Test
-  void atIntervalMinusOneChangesLookForWhatIsNotKnown() {
+  void atIntervalMinusOneChangesRecordTheDifferencesThatTheyMeet() {
     changesMeetTheStore();
-    isKnown(with(BEFORE, "born f1"));
-    inTheEndAllIsSeen();
-  }
-
-  /** The store refuses what is no longer as it is known. */
-  private void changesMeetTheStore() {
-    assertThat(makingDirectory("born", DirectoryOptions.DEFAULT))
-        .isEqualTo(ErrorCode.ALREADY_EXISTS);
-    assertThat(makingDirectory("old/x", DirectoryOptions.DEFAULT)).isEqualTo(ErrorCode.OUT_OF_SYNC);
-    assertThat(renaming("gone", "x")).isEqualTo(ErrorCode.OUT_OF_SYNC);
-    assertThat(renaming("grow", "x")).isEqualTo(ErrorCode.INODE_CHANGED);
-    assertThat(deleting("grow", DeleteOptions.DEFAULT)).isEqualTo(ErrorCode.INODE_CHANGED);
-    if (store.hasModes()) {
-      assertThat(code(() -> setMode("gone", 0600))).isEqualTo(ErrorCode.OUT_OF_SYNC);
-    }
   }
 
   @Test
   void afterTheIntervalChangesAreDecidedOnWhatIsThere() {
     setInterval("2ms");
     letPass();
+    changesMeetTheStore();
+  }
+
+  private void changesMeetTheStore() {
     assertThat(makingDirectory("born", DirectoryOptions.DEFAULT))
         .isEqualTo(ErrorCode.ALREADY_EXISTS);
     assertThat(makingDirectory("old/x", DirectoryOptions.DEFAULT)).isEqualTo(ErrorCode.NOT_FOUND);

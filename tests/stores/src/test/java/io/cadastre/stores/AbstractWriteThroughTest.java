@@ -248,17 +248,16 @@ abstract class AbstractWriteThroughTest {
   }
 
   @Test
-  void nothingIsMadeWhereTheStoreHasSomething() {
+  void whatTheStoreHasInTheWayIsLoaded() {
     store.mkdirs(inStore("foreign"));
     store.write(inStore("file"), 3);
     assertThat(code(() -> client.createDirectory(path("foreign"))))
         .isEqualTo(ErrorCode.ALREADY_EXISTS);
     assertThat(code(() -> client.createFile(path("file")))).isEqualTo(ErrorCode.ALREADY_EXISTS);
-    assertThat(code(() -> client.createDirectory(path("foreign/below"), PARENTS)))
-        .isEqualTo(ErrorCode.ALREADY_EXISTS);
-    storeHas("file f3", "foreign d");
-    assertThat(known()).isEmpty();
-    assertThat(load().getCreated()).isEqualTo(2);
+    store.mkdirs(inStore("parent"));
+    client.createDirectory(path("parent/below"), PARENTS);
+    storeHas("file f3", "foreign d", "parent d", "parent/below d");
+    assertThat(load().getCreated()).isZero();
   }
 
   @Test
@@ -324,7 +323,6 @@ abstract class AbstractWriteThroughTest {
     assertThat(code(() -> client.rename(path("to"), path("stranger"), true)))
         .isEqualTo(ErrorCode.ALREADY_EXISTS);
     storeHas("stranger f7", "to f5");
-    store.remove(inStore("stranger"));
   }
 
   @Test
@@ -465,13 +463,13 @@ abstract class AbstractWriteThroughTest {
     store.write(inStore("tree/a/stranger"), 9);
     assertThat(deleting("tree", RECURSIVE)).isEqualTo(ErrorCode.OUT_OF_SYNC);
     store.remove(inStore("tree/a/stranger"));
-    store.write(inStore("tree/b/two"), 3);
+    store.write(inStore("tree/b/two"), 4);
     assertThat(deleting("tree", RECURSIVE)).isEqualTo(ErrorCode.OUT_OF_SYNC);
+    store.write(inStore("tree/b/two"), 3);
     assertThat(deleting("tree/b/two", DeleteOptions.DEFAULT)).isEqualTo(ErrorCode.INODE_CHANGED);
     storeHas("tree d", "tree/a d", "tree/a/one f1", "tree/b d", "tree/b/two f3");
-    assertThat(known()).contains("tree/b/two f2");
+    assertThat(known()).contains("tree/b/two f3");
 
-    load();
     client.delete(path("tree"), RECURSIVE);
     storeHas();
     file("again/file", 1);
@@ -481,20 +479,20 @@ abstract class AbstractWriteThroughTest {
   }
 
   @Test
-  void whatHasChangedIsNeitherMovedNorReplaced() {
+  void whatHasChangedIsMovedButReplacesNothing() {
     file("from", 1);
     file("to", 2);
     store.write(inStore("from"), 3);
-    assertThat(code(() -> client.rename(path("from"), path("free"), false)))
-        .isEqualTo(ErrorCode.INODE_CHANGED);
     assertThat(code(() -> client.rename(path("from"), path("to"), true)))
         .isEqualTo(ErrorCode.INODE_CHANGED);
     storeHas("from f3", "to f2");
-    load();
-    store.remove(inStore("from"));
-    assertThat(code(() -> client.rename(path("from"), path("free"), false)))
-        .isEqualTo(ErrorCode.OUT_OF_SYNC);
-    assertThat(load().getDeleted()).isEqualTo(1);
+    store.write(inStore("from"), 4);
+    client.rename(path("from"), path("free"), false);
+    storeHas("free f4", "to f2");
+    store.remove(inStore("free"));
+    assertThat(code(() -> client.rename(path("free"), path("from"), false)))
+        .isEqualTo(ErrorCode.NOT_FOUND);
+    assertThat(known()).containsExactly("to f2");
   }
 
   /**

@@ -66,9 +66,8 @@ record CompleteChange(
           .with("path", path);
     }
     if (!status.isFile()) {
-      throw new MetadataException(
-              ErrorCode.NOT_A_FILE, "The store has an entry of a different type at " + uri)
-          .with("path", path);
+      throw FencedStore.stale(
+          ErrorCode.NOT_A_FILE, "The store has an entry of a different type at " + uri, path);
     }
     return status;
   }

@@ -134,7 +134,6 @@ final class DeleteChange implements StoreWrite {
     return FencedStore.stale(
         ErrorCode.OUT_OF_SYNC,
         "The subtree differs from its store (" + difference + "), so nothing was deleted",
-        "-R -F",
         path);
   }
 

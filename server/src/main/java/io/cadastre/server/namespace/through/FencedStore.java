@@ -291,24 +291,20 @@ final class FencedStore {
     return new MetadataException(code, e.getMessage(), e);
   }
 
-  /** The namespace and the store differ, which only a sync can mend. */
   static MetadataException outOfSync(String text, Object path) {
-    return stale(ErrorCode.OUT_OF_SYNC, text, "-F", path);
+    return stale(ErrorCode.OUT_OF_SYNC, text, path);
   }
 
   static MetadataException changedInStore(Object path) {
-    return stale(ErrorCode.INODE_CHANGED, "The store's entry has changed", "-F", path);
+    return stale(ErrorCode.INODE_CHANGED, "The store's entry has changed", path);
   }
 
   /**
-   * A refusal that a sync resolves. The text names a command that helps the user of any client, and
-   * no option of the refused call: each client adds its own.
-   *
-   * @param loadOptions of the command that syncs enough
+   * A refusal because the store differs from the namespace at or above a path. The leader syncs
+   * that path before it responds, or plans the change again.
    */
-  static MetadataException stale(ErrorCode code, String text, String loadOptions, Object path) {
-    return new MetadataException(
-            code, text + "; run `cadastre fs load-metadata " + loadOptions + "` on it: " + path)
+  static MetadataException stale(ErrorCode code, String text, Object path) {
+    return new MetadataException(code, text + "; check the path, and try again: " + path)
         .with("path", path)
         .with(ErrorInfos.STALE, path);
   }
@@ -327,7 +323,6 @@ final class FencedStore {
     return stale(
         ErrorCode.ALREADY_EXISTS,
         "The store has an entry there that is not in the namespace",
-        "-F",
         path);
   }
 
@@ -335,7 +330,7 @@ final class FencedStore {
     String text = "The directory in the store has entries that are not in the namespace";
     Optional<String> excluded = mount.option(MountOption.EXCLUDE);
     if (excluded.isEmpty()) {
-      return stale(ErrorCode.NOT_EMPTY, text, "-F", path);
+      return stale(ErrorCode.NOT_EMPTY, text, path);
     }
     return new MetadataException(
             ErrorCode.NOT_EMPTY,

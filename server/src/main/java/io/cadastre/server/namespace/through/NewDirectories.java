@@ -213,8 +213,8 @@ final class NewDirectories {
       UfsStatus status =
           path.equals(parent.path()) ? ofParent : statuses(store, List.of(name)).get(name);
       if (status != null && !status.isDirectory()) {
-        throw new MetadataException(
-            ErrorCode.NOT_A_DIRECTORY, "Not a directory: " + store.raw().uriOf(name));
+        throw FencedStore.stale(
+            ErrorCode.NOT_A_DIRECTORY, "Not a directory: " + store.raw().uriOf(name), path);
       }
       if (status != null) {
         break;

@@ -8,7 +8,6 @@ import io.cadastre.client.CompleteOptions;
 import io.cadastre.client.DeleteOptions;
 import io.cadastre.client.DirectoryOptions;
 import io.cadastre.client.FileOptions;
-import io.cadastre.client.LoadOptions;
 import io.cadastre.client.MountChanges;
 import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.api.proto.FileStatus;
@@ -61,19 +60,52 @@ class ThroughStoreTest {
   }
 
   @Test
-  void refusesToMakeWhatTheStoreHasAndTheNamespaceDoesNot() {
+  void loadsWhatTheStoreHasInTheWayOfANewEntry() {
     mount.store.mkdirs("foreign");
     mount.store.write("foreign-file", 3);
-    try {
-      assertThat(code(() -> mount.client.createDirectory("/data/foreign")))
-          .isEqualTo(ErrorCode.ALREADY_EXISTS);
-      assertThat(code(() -> mount.client.createFile("/data/foreign-file")))
-          .isEqualTo(ErrorCode.ALREADY_EXISTS);
-      assertThat(mount.exists("/data/foreign")).isFalse();
-    } finally {
-      mount.store.remove("foreign");
-      mount.store.remove("foreign-file");
-    }
+
+    assertThat(code(() -> mount.client.createDirectory("/data/foreign")))
+        .isEqualTo(ErrorCode.ALREADY_EXISTS);
+    assertThat(code(() -> mount.client.createFile("/data/foreign-file")))
+        .isEqualTo(ErrorCode.ALREADY_EXISTS);
+
+    assertThat(mount.exists("/data/foreign")).isTrue();
+    assertThat(mount.status("/data/foreign-file").getSize()).isEqualTo(3);
+  }
+
+  @Test
+  void createsBelowDirectoriesThatOnlyTheStoreHas() {
+    mount.store.mkdirs("outside/day=1");
+
+    mount.file("/data/outside/day=1/hour=1/part", 1);
+
+    assertThat(mount.status("/data/outside/day=1").getOwner()).isEqualTo("store");
+  }
+
+  @Test
+  void forgetsADirectoryThatAFileHasReplaced() {
+    mount.directory("/data/was-directory/sub");
+    mount.store.remove("was-directory");
+    mount.store.write("was-directory", 3);
+
+    assertThat(code(() -> mount.directory("/data/was-directory/sub/new")))
+        .isEqualTo(ErrorCode.NOT_A_DIRECTORY);
+
+    assertThat(mount.status("/data/was-directory").getKind()).isEqualTo(InodeKind.FILE);
+  }
+
+  @Test
+  void renamesWhatTheStoreHasNow() {
+    mount.file("/data/now/changed", 1);
+    mount.file("/data/now/gone", 1);
+    mount.store.write("now/changed", 2);
+    mount.store.remove("now/gone");
+
+    mount.client.rename("/data/now/changed", "/data/now/moved", false);
+    assertThat(code(() -> mount.client.rename("/data/now/gone", "/data/now/other", false)))
+        .isEqualTo(ErrorCode.NOT_FOUND);
+
+    assertThat(mount.status("/data/now/moved").getSize()).isEqualTo(2);
   }
 
   @Test
@@ -115,14 +147,15 @@ class ThroughStoreTest {
   }
 
   @Test
-  void doesNotDeleteAFileThatHasChanged() {
+  void deletesAFileThatHasChangedOnlyAtTheSecondCall() {
     mount.file("/data/changed", 1);
     mount.store.write("changed", 2);
     assertThat(code(() -> mount.client.delete("/data/changed", DeleteOptions.DEFAULT)))
         .isEqualTo(ErrorCode.INODE_CHANGED);
-    assertThat(mount.store.exists("changed")).isTrue();
-    mount.client.delete("/data/changed", DeleteOptions.DEFAULT.withCadastreOnly(true));
-    mount.store.remove("changed");
+    mount.assertAgree();
+    assertThat(mount.status("/data/changed").getSize()).isEqualTo(2);
+
+    mount.client.delete("/data/changed", DeleteOptions.DEFAULT);
   }
 
   @Test
@@ -134,7 +167,7 @@ class ThroughStoreTest {
   }
 
   @Test
-  void setsNoAttributesOfAnEntryOfAnotherKind() {
+  void setsTheAttributesOfTheEntryThatHasTakenAName() {
     mount.directory("/data/taken-by-file");
     mount.store.remove("taken-by-file");
     mount.store.write("taken-by-file", 3);
@@ -142,19 +175,11 @@ class ThroughStoreTest {
     mount.store.remove("taken-by-directory");
     mount.store.mkdirs("taken-by-directory");
     for (String name : List.of("taken-by-file", "taken-by-directory")) {
-      int mode = mount.store.peek(name).mode();
-      assertThat(
-              code(
-                  () ->
-                      mount.client.setAttributes(
-                          "/data/" + name, AttributeChanges.NONE.mode(0711))))
-          .isEqualTo(ErrorCode.OUT_OF_SYNC);
-      assertThat(mount.store.peek(name).mode()).isEqualTo(mode).isNotEqualTo(0711);
+      mount.client.setAttributes("/data/" + name, AttributeChanges.NONE.mode(0711));
+      assertThat(mount.store.peek(name).mode()).isEqualTo(0711);
     }
-    assertThat(mount.status("/data/taken-by-file").getKind()).isEqualTo(InodeKind.DIRECTORY);
-    assertThat(mount.status("/data/taken-by-directory").getKind()).isEqualTo(InodeKind.FILE);
-    mount.client.loadMetadata(
-        "/data", LoadOptions.DEFAULT.withRecursive(true).withForce(true), progress -> {});
+    assertThat(mount.status("/data/taken-by-file").getKind()).isEqualTo(InodeKind.FILE);
+    assertThat(mount.status("/data/taken-by-directory").getKind()).isEqualTo(InodeKind.DIRECTORY);
   }
 
   @Test
@@ -183,13 +208,13 @@ class ThroughStoreTest {
     mount.store.write("tree/a/stranger", 9);
     assertThat(code(() -> mount.client.delete("/data/tree", RECURSIVE)))
         .isEqualTo(ErrorCode.OUT_OF_SYNC);
-    mount.store.remove("tree/a/stranger");
+    mount.assertAgree();
     mount.store.write("tree/b/three", 4);
     assertThat(code(() -> mount.client.delete("/data/tree", RECURSIVE)))
         .isEqualTo(ErrorCode.OUT_OF_SYNC);
     assertThat(mount.store.exists("tree/a/one")).isTrue();
 
-    mount.client.delete("/data/tree", RECURSIVE.withUnchecked(true));
+    mount.client.delete("/data/tree", RECURSIVE);
     assertThat(mount.store.exists("tree")).isFalse();
     assertThat(mount.exists("/data/tree")).isFalse();
   }
@@ -237,7 +262,7 @@ class ThroughStoreTest {
     mount.store.write("over/stranger", 7);
     assertThat(code(() -> mount.client.rename("/data/over/target", "/data/over/stranger", true)))
         .isEqualTo(ErrorCode.ALREADY_EXISTS);
-    mount.store.remove("over/stranger");
+    assertThat(mount.status("/data/over/stranger").getSize()).isEqualTo(7);
   }
 
   @Test

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Files whose change time has moved on in the store while their content has not. */
 class TouchedFileTest {
@@ -98,15 +100,15 @@ class TouchedFileTest {
     return client.getStatus(path, ReadOptions.DEFAULT.withSyncIntervalMillis(0)).value();
   }
 
-  @Test
-  void otherContentOfTheSameSizeIsStillNotRemoved() throws IOException {
+  @ParameterizedTest
+  @CsvSource({"/m/d/one, INODE_CHANGED", "/m/d, OUT_OF_SYNC"})
+  void otherContentOfTheSameSizeIsStillNotRemoved(String path, ErrorCode refusal)
+      throws IOException {
     FileTime before = Files.getLastModifiedTime(root.resolve("d/one"));
     Files.writeString(root.resolve("d/one"), "CONTENT");
     Files.setLastModifiedTime(
         root.resolve("d/one"), FileTime.fromMillis(before.toMillis() + 1_000));
-    assertThat(code(() -> client.delete("/m/d/one", DeleteOptions.DEFAULT)))
-        .isEqualTo(ErrorCode.INODE_CHANGED);
-    assertThat(code(() -> client.delete("/m/d", RECURSIVE))).isEqualTo(ErrorCode.OUT_OF_SYNC);
+    assertThat(code(() -> client.delete(path, RECURSIVE))).isEqualTo(refusal);
     assertThat(root.resolve("d/two")).hasContent("CONTENT");
   }
 }

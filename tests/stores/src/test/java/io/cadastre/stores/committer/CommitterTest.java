@@ -157,6 +157,35 @@ class CommitterTest {
         });
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"022", "077"})
+  void aJobAppendsToPartitionsThatAnotherProgramHasCreatedBehindACache(String umask)
+      throws Exception {
+    Configuration caching = with("fs.cadastre.sync.interval", "1h");
+    caching.set(FsPermission.UMASK_LABEL, umask);
+    caching.setBoolean("fs.cadastre.impl.disable.cache", true);
+    lake.asEngine(
+        () -> {
+          newTableWithOldFile();
+          lake.listed(table);
+          for (String partition : List.of("day=1", "day=2/hour=0")) {
+            lake.bucket.write(table + "/" + partition + "/other", "other");
+          }
+          Driver job = new Driver(caching, "/m/" + table);
+          job.task(0, 0).write(Map.of("day=1/a", "a", "day=2/hour=1/a", "a")).commit();
+          job.commit();
+        });
+
+    assertThat(lake.stored(table))
+        .containsOnlyKeys(
+            "_SUCCESS",
+            "day=0/old",
+            "day=1/a",
+            "day=1/other",
+            "day=2/hour=0/other",
+            "day=2/hour=1/a");
+  }
+
   @Test
   void newPartitionsGetTheModeOfTheUmask() throws Exception {
     lake.asEngine(

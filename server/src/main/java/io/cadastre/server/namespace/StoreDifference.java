@@ -1,0 +1,133 @@
+package io.cadastre.server.namespace;
+
+import io.cadastre.core.api.ErrorInfos;
+import io.cadastre.core.api.proto.SyncOptions;
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.path.NamespacePath;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.server.access.Resolution;
+import io.cadastre.server.effects.EvidenceRule;
+import io.cadastre.server.mount.MountFreshness;
+import io.cadastre.server.sync.freshness.SyncDepth;
+import io.cadastre.server.sync.freshness.SyncRules;
+import io.cadastre.server.sync.service.ChangeSyncs;
+import io.cadastre.server.transaction.CallContext;
+import io.cadastre.server.transaction.Leadership;
+import io.cadastre.ufs.spi.UfsException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Records the difference between the namespace and a store for which a change was refused, whatever
+ * the sync interval. Its steps run one after the other, and never block.
+ */
+final class StoreDifference {
+  private static final SyncOptions NOW =
+      SyncOptions.newBuilder().setIntervalMillis(MountFreshness.EXACT).build();
+
+  /** The namespace has allowed the change, so a store that responds with one of these differs. */
+  private static final Set<ErrorCode> CONFLICTS =
+      Set.of(
+          ErrorCode.NOT_FOUND,
+          ErrorCode.ALREADY_EXISTS,
+          ErrorCode.NOT_A_DIRECTORY,
+          ErrorCode.NOT_EMPTY,
+          ErrorCode.INODE_CHANGED,
+          ErrorCode.OUT_OF_SYNC);
+
+  /** Enough for a rename. The further directories of a batch are only outdated. */
+  private static final int MAX_COMPARED_PLACES = 2;
+
+  private final Leadership leadership;
+  private final SyncRules rules;
+  private final ChangeSyncs syncs;
+  private final Set<NamespacePath> compared = new HashSet<>();
+
+  StoreDifference(Leadership leadership, SyncRules rules, ChangeSyncs syncs) {
+    this.leadership = leadership;
+    this.rules = rules;
+    this.syncs = syncs;
+  }
+
+  /**
+   * The paths at or above which the store differs; empty if the refusal has another cause.
+   *
+   * @param paths those on which the change depends
+   */
+  static List<NamespacePath> places(MetadataException refusal, List<NamespacePath> paths) {
+    String stale = refusal.context().get(ErrorInfos.STALE);
+    if (stale != null) {
+      return List.of(NamespacePath.of(stale));
+    }
+    return refusal.getCause() instanceof UfsException && CONFLICTS.contains(refusal.code())
+        ? paths
+        : List.of();
+  }
+
+  /** Syncs the places, and outdates the listings of those that are directories. */
+  CompletableFuture<?> record(List<NamespacePath> places) {
+    List<JournalRecord> records = new ArrayList<>();
+    try (AppliedView view = leadership.view()) {
+      for (NamespacePath place : places) {
+        rules
+            .directoryId(view, place)
+            .ifPresent(id -> records.addAll(EvidenceRule.outdatedListing(view, id)));
+      }
+    }
+    CompletableFuture<?> done = append(records);
+    for (NamespacePath place : places.subList(0, Math.min(MAX_COMPARED_PLACES, places.size()))) {
+      done = done.thenCompose(unused -> compare(place));
+    }
+    return done;
+  }
+
+  /** For a recursive delete, whose comparison stops at the first difference. */
+  CompletableFuture<?> recordBelow(CallContext call, NamespacePath top) {
+    List<JournalRecord> records;
+    try (AppliedView view = leadership.view()) {
+      records =
+          rules
+              .directoryId(view, top)
+              .map(id -> EvidenceRule.outdatedSubtree(view, id, 0))
+              .orElse(List.of());
+    }
+    return records.isEmpty()
+        ? compare(top)
+        : append(records).thenCompose(unused -> syncs.beforeDelete(call, top, SyncDepth.ALL, NOW));
+  }
+
+  private CompletableFuture<?> append(List<JournalRecord> records) {
+    return records.isEmpty() ? CompletableFuture.completedFuture(null) : leadership.append(records);
+  }
+
+  /** Syncs upwards while known entries turn out to be gone, and downwards while new ones appear. */
+  private CompletableFuture<Void> compare(NamespacePath place) {
+    return next(place)
+        .map(path -> syncs.beforeNewEntry(path, NOW).thenCompose(unused -> compare(place)))
+        .orElseGet(() -> CompletableFuture.completedFuture(null));
+  }
+
+  /** The deepest known entry on the way to a place, and then the first missing one. */
+  private Optional<NamespacePath> next(NamespacePath place) {
+    NamespacePath reachable = place;
+    Optional<Resolution> found;
+    try (AppliedView view = leadership.view()) {
+      while ((found = rules.resolve(view, reachable)).isEmpty()) {
+        reachable = reachable.parent();
+      }
+    }
+    int known = found.get().existingDepth();
+    if (compared.add(place.ancestor(known))) {
+      return Optional.of(place.ancestor(known));
+    }
+    return known < reachable.depth() && compared.add(place.ancestor(known + 1))
+        ? Optional.of(place.ancestor(known + 1))
+        : Optional.empty();
+  }
+}

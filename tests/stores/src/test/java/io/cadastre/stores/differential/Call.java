@@ -31,6 +31,19 @@ interface Call {
     String target(Tree tree);
   }
 
+  /** A change by another program, which uses the store's own client on both sides. */
+  record Outside(Call change) implements Call {
+    @Override
+    public String path() {
+      return change.path();
+    }
+
+    @Override
+    public Object run(Client client) throws IOException {
+      return change.run(client);
+    }
+  }
+
   record GetFileStatus(String path) implements Call {
     @Override
     public Object run(Client client) throws IOException {
@@ -111,6 +124,18 @@ interface Call {
     @Override
     public Object run(Client client) throws IOException {
       return client.files().delete(client.at(path), recursive);
+    }
+  }
+
+  /** Puts a file in the place of a directory, or a directory with a file in any other place. */
+  record ChangeKind(String path, String content) implements Call {
+    @Override
+    public Object run(Client client) throws IOException {
+      FileSystem files = client.files();
+      boolean wasDirectory =
+          files.exists(client.at(path)) && files.getFileStatus(client.at(path)).isDirectory();
+      files.delete(client.at(path), true);
+      return new Create(wasDirectory ? path : path + "/a", content, true, true).run(client);
     }
   }
 

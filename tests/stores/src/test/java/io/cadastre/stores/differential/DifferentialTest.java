@@ -18,9 +18,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Random calls have the same results and effects through cadastre:// as on the bare store.
  *
- * <p>A seed has 30 calls, and then lists and deletes everything. A failure prints the command that
- * repeats it, and a shrunk tree and sequence. A run of 500 seeds also fails if an intended
- * difference never occurs.
+ * <p>A seed has 30 calls, and then lists and deletes everything. Some of the calls are changes by
+ * another program, which the mount must show immediately. A failure prints the command that repeats
+ * it, and a shrunk tree and sequence. A run of 500 seeds also fails if an intended difference never
+ * occurs.
  *
  * <p>Each seed also draws 6 copies or moves on local, hdfs and s3, each with new trees, groups and
  * ACLs. A path is named through one of two mounts, the store's URL or a link. During the call,

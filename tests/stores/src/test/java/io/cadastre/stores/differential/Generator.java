@@ -57,6 +57,10 @@ final class Generator {
               3, move(() -> new Call.FileContextRename(anyPath(), mostly(newPath()), chance(50)))),
           new Choice(2, move(() -> new Call.FileContextRename(file(), file(), true))),
           new Choice(1, move(() -> new Call.FileContextRename(directory(), directory(), true))),
+          new Choice(3, () -> new Call.Outside(new Call.Create(file(), content(), true, true))),
+          new Choice(2, () -> new Call.Outside(new Call.Create(deepPath(), content(), true, true))),
+          new Choice(2, () -> new Call.Outside(new Call.Delete(anyPath(), true))),
+          new Choice(2, () -> new Call.Outside(new Call.ChangeKind(anyPath(), content()))),
           new Choice(1, () -> new Call.SetPermission(anyPath(), mode())),
           new Choice(1, () -> new Call.SetTimes(anyPath(), timeMillis())));
 

@@ -1,10 +1,14 @@
 package io.cadastre.stores.differential;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Runs calls on two copies of one tree: the bare copy directly, and the other through a mount. */
 final class Run implements AutoCloseable {
@@ -19,6 +23,10 @@ final class Run implements AutoCloseable {
 
   private final List<Call> calls = new ArrayList<>();
   private final List<String> differences = new ArrayList<>();
+
+  /** Paths at or below which a call may have chosen a mode. */
+  private final Set<String> withModes = new HashSet<>();
+
   private URI bareRoot;
   private Tree tree;
 
@@ -74,6 +82,15 @@ final class Run implements AutoCloseable {
 
   private Optional<Failure> check(Call call) throws IOException {
     calls.add(call);
+    if (call instanceof Call.Outside outside) {
+      change(outside);
+      return Optional.empty();
+    }
+    if (call instanceof Call.Mkdirs || call instanceof Call.SetPermission) {
+      withModes.add(call.path());
+    } else if (call instanceof Call.Move move && overlapsMode(move.path())) {
+      withModes.add(move.target(tree));
+    }
     store.beforeCall(call);
     Step.Outcome bare =
         new Step.Outcome(Result.of(call, testbed.bare(bareRoot)), reference.read(bareRoot));
@@ -96,6 +113,27 @@ final class Run implements AutoCloseable {
       bareRoot = reference.create(tree);
     }
     return Optional.empty();
+  }
+
+  private boolean overlapsMode(String path) {
+    return withModes.stream()
+        .anyMatch(other -> Tree.isWithin(other, path) || Tree.isWithin(path, other));
+  }
+
+  /**
+   * Does nothing on a store on which the bare client fails. In a bucket it spares directories with
+   * a chosen mode, which the namespace keeps after their last key has gone.
+   */
+  private void change(Call.Outside outside) throws IOException {
+    String path = outside.path();
+    boolean mayBeKept =
+        store.kind() == Store.Kind.S3 && tree.isDirectory(path) && overlapsMode(path);
+    // s3a would write below a file, which no namespace can show.
+    if (store == reference && !mayBeKept && !tree.isBelowFile(path)) {
+      assertThat(Result.of(outside, testbed.bare(mountedRoot)).value())
+          .isEqualTo(Result.of(outside, testbed.bare(bareRoot)).value());
+      tree = store.read(mountedRoot);
+    }
   }
 
   @Override

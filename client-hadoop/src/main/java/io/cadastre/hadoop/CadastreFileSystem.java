@@ -554,30 +554,20 @@ public final class CadastreFileSystem extends FileSystem {
     return false;
   }
 
+  /**
+   * A master deletes only what it has loaded. After a refusal it syncs the path, so the second
+   * attempt deletes what the store's own client would.
+   */
   private Map<String, Object> delete(String path, boolean recursive) throws IOException {
     try {
-      return changeStored(path, "delete", "path", path, "recursive", recursive);
+      return cluster.change("delete", "path", path, "recursive", recursive);
     } catch (Refusal e) {
-      if (!recursive || !e.is("OUT_OF_SYNC")) {
+      if (!e.is("OUT_OF_SYNC") && !e.is("INODE_CHANGED")) {
         throw e;
       }
-      // A master deletes only what it has loaded. Counting loads the directories that were never
-      // listed, so the master still refuses if a listed directory has changed.
+      // Waits for the sync of a subtree that is too large for one call.
       Map<String, Object> unused = cluster.count(path);
-      return changeStored(path, "delete", "path", path, "recursive", true);
-    }
-  }
-
-  /** If the file has changed in its store, refreshes it, so that the caller's retry succeeds. */
-  private Map<String, Object> changeStored(String path, String route, Object... members)
-      throws IOException {
-    try {
-      return cluster.change(route, members);
-    } catch (Refusal e) {
-      if (e.is("INODE_CHANGED")) {
-        cluster.tryRefresh(path);
-      }
-      throw e;
+      return cluster.change("delete", "path", path, "recursive", recursive);
     }
   }
 
@@ -642,7 +632,7 @@ public final class CadastreFileSystem extends FileSystem {
       cluster.replace(from, to);
     } else {
       cluster.verifyingConflict(
-          to, () -> changeStored(from, "rename", "source", from, "destination", to));
+          to, () -> cluster.change("rename", "source", from, "destination", to));
     }
   }
 

@@ -18,10 +18,6 @@ import org.apache.hadoop.security.AccessControlException;
 public final class Refusal extends IOException {
   private static final long serialVersionUID = 1;
 
-  /** What the user of an engine can do if the namespace is behind the store. */
-  private static final String STALE_REMEDY =
-      ". To compare with the store before every change, set " + Settings.SYNC_INTERVAL + "=0";
-
   /** Whether to send the request again. */
   public enum Retry {
     NEVER,
@@ -68,8 +64,7 @@ public final class Refusal extends IOException {
   private static Refusal of(int httpStatus, Map<?, ?> error) {
     String code = String.valueOf(error.get("code"));
     Object context = error.get("context");
-    boolean stale = context instanceof Map && ((Map<?, ?>) context).containsKey("stale");
-    String message = error.get("message") + (stale ? STALE_REMEDY : "");
+    String message = String.valueOf(error.get("message"));
     if (!error.containsKey("retry")) {
       return new Refusal(
           code, message, retryWithoutAdvice(httpStatus), isFinalWithoutAdvice(httpStatus, code));

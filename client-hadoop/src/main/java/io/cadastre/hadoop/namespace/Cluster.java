@@ -6,6 +6,7 @@ import io.cadastre.hadoop.http.Masters;
 import io.cadastre.hadoop.http.Refusal;
 import io.cadastre.hadoop.http.Savings;
 import io.cadastre.hadoop.namespace.ListedEntry.Style;
+import io.cadastre.hadoop.stack.SplitReaders;
 import io.cadastre.hadoop.store.Mounts;
 import io.cadastre.hadoop.store.StoreKinds;
 import java.io.IOException;
@@ -45,6 +46,7 @@ public final class Cluster {
   private final StoreKinds kinds = new StoreKinds(this::mounts);
   private final String syncInterval;
   private final boolean checksAbsence;
+  private final boolean checksPlans;
   private final String timeout;
   private final Map<String, String> listHeaders = new LinkedHashMap<>();
 
@@ -52,6 +54,7 @@ public final class Cluster {
     masters = new Masters(configuration, Identity.headers(configuration, user));
     syncInterval = Settings.syncInterval(configuration);
     checksAbsence = Settings.checksAbsence(configuration);
+    checksPlans = Settings.checksLength(configuration) && !syncsEveryCall();
     timeout = Settings.timeoutMillis(configuration) + "ms";
     // A header, because masters of earlier releases refuse parameters that they do not know.
     listHeaders.put("Cadastre-Fields", Style.LISTED_FIELDS);
@@ -64,7 +67,7 @@ public final class Cluster {
   /** A status that the caller has requested, and that would have cost a request to the store. */
   public Entry requestedStatus(String path) throws IOException {
     try {
-      Entry entry = new Entry(masters.get("/v1/status", reading(path)), kinds);
+      Entry entry = new Entry(masters.get("/v1/status", planned(path)), kinds);
       if (entry.isDirectory()) {
         savings().ofStatusWithoutObject(path, false);
       }
@@ -87,7 +90,7 @@ public final class Cluster {
 
   /** A status for a write or a copy. */
   public Entry status(String path) throws IOException {
-    return auxiliaryStatus(reading(path));
+    return auxiliaryStatus(planned(path));
   }
 
   private Entry auxiliaryStatus(Map<String, String> parameters) throws IOException {
@@ -100,18 +103,35 @@ public final class Cluster {
    * costs no more than in {@link #status}.
    */
   public Entry source(String path) throws IOException {
+    return source(path, reading(path));
+  }
+
+  private Entry source(String path, Map<String, String> parameters) throws IOException {
     if (!checksAbsence) {
-      return status(path);
+      return auxiliaryStatus(parameters);
     }
-    Map<String, String> parameters = reading(path);
     parameters.put("load-type", "ALWAYS");
     return verifyingConflict(path, () -> auxiliaryStatus(parameters));
   }
 
   /** Like {@link #source}, for a caller to which a directory means "not found" too. */
   public Entry sourceFile(String path) throws IOException {
-    Entry entry = source(path);
-    return !entry.isFile() && checksAbsence && wasStale(path) ? source(path) : entry;
+    return sourceFile(path, reading(path));
+  }
+
+  private Entry sourceFile(String path, Map<String, String> parameters) throws IOException {
+    Entry entry = source(path, parameters);
+    return !entry.isFile() && checksAbsence && wasStale(path) ? source(path, parameters) : entry;
+  }
+
+  /**
+   * Like {@link #sourceFile}, for a caller that verifies the entry in the store. The master does
+   * not look a known object up, even on an exact mount.
+   */
+  public Entry opening(String path) throws IOException {
+    Map<String, String> parameters = planned(path);
+    parameters.put("opens", "true");
+    return sourceFile(path, parameters);
   }
 
   /** Whether a source exists, although the caller's last call may have missed it. */
@@ -209,6 +229,16 @@ public final class Cluster {
   /** The status after a comparison with the store, whatever the sync interval. */
   public Entry refresh(String path) throws IOException {
     Map<String, String> parameters = reading(path);
+    parameters.put("sync-interval", "0");
+    return auxiliaryStatus(parameters);
+  }
+
+  /**
+   * Like {@link #refresh}, for a file that its reader has found to be gone or to have another
+   * length. Fails with OUT_OF_SYNC if the caller's plan is stale.
+   */
+  public Entry refreshChanged(Entry file) throws IOException {
+    Map<String, String> parameters = file.isExact() ? reading(file.path()) : planned(file.path());
     parameters.put("sync-interval", "0");
     return auxiliaryStatus(parameters);
   }
@@ -344,6 +374,15 @@ public final class Cluster {
     if (!syncInterval.isEmpty()) {
       // Masters of earlier releases ignore the equivalent header.
       parameters.put("sync-interval", syncInterval);
+    }
+    return parameters;
+  }
+
+  /** For a status that the master refuses if a task reads by a stale plan. */
+  private Map<String, String> planned(String path) {
+    Map<String, String> parameters = reading(path);
+    if (checksPlans && SplitReaders.isCalling()) {
+      parameters.put("readsSplit", "true");
     }
     return parameters;
   }

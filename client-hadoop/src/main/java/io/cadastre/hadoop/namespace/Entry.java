@@ -59,6 +59,16 @@ public final class Entry {
     return isIncomplete() && inObjectStore;
   }
 
+  /** After {@link Cluster#opening}: whether no listing of this path comes from a cache. */
+  public boolean isExact() {
+    return Boolean.TRUE.equals(members.get("exact"));
+  }
+
+  /** After {@link Cluster#opening}: whether the master has just looked the file up in its store. */
+  public boolean wasCompared() {
+    return Boolean.TRUE.equals(members.get("compared"));
+  }
+
   /** Changes with every change of the entry. */
   public long changeIndex() {
     return number("changeIndex");

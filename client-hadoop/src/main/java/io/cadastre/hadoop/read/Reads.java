@@ -27,13 +27,15 @@ import org.apache.hadoop.util.functional.FutureIO;
 
 /**
  * Opens files in their stores. The cluster's entry may be stale, so the stream is opened with the
- * store's own status: it has the true length, and s3a and ABFS pin its etag. An entry that differs
- * is refreshed. If its length differs, the open fails: the caller may have split the file by that
- * length, and would lose the rest without an error. Thread-safe.
+ * store's own status: it has the true length, and s3a and ABFS pin its etag. On an exact mount,
+ * that is the only check. On a mount that caches, an entry that differs is refreshed. If its length
+ * differs, the open fails: the caller may have split the file by that length, and would lose the
+ * rest without an error. Thread-safe.
  *
  * <p>That costs one HEAD, as s3a's own {@code open} does. A caller that passes a status or a length
  * expects no HEAD, and no error before its first read. It gets a {@link PinnedStream} where the
- * store's file system can verify the entry with its first GET.
+ * store's file system can verify the entry with its first GET. So does any caller for which the
+ * master has just looked the object up.
  */
 public final class Reads {
   /** A store treats this length as the end of the file. Hadoop 3.3.4 has no constant for it. */
@@ -77,7 +79,7 @@ public final class Reads {
   }
 
   public FSDataInputStream open(String path, OpenFileParameters parameters) throws IOException {
-    Entry file = readable(cluster.sourceFile(path));
+    Entry file = readable(cluster.opening(path));
     Path place = Stores.path(file.storeUri());
     Optional<PinnedStatuses> statuses =
         mayDeferCheck(file, parameters)
@@ -89,10 +91,12 @@ public final class Reads {
     FileStatus listed = statuses.get().of(file, place);
     // The status makes a changed length an error even if another reader refreshes the entry first.
     OpenFileParameters planned =
-        new OpenFileParameters()
-            .withMandatoryKeys(parameters.getMandatoryKeys())
-            .withOptions(parameters.getOptions())
-            .withStatus(listed);
+        file.isExact()
+            ? parameters
+            : new OpenFileParameters()
+                .withMandatoryKeys(parameters.getMandatoryKeys())
+                .withOptions(parameters.getOptions())
+                .withStatus(listed);
     return new FSDataInputStream(
         new PinnedStream(
             openInStore(stores.of(place), place, listed, parameters), () -> reopen(file, planned)));
@@ -116,7 +120,7 @@ public final class Reads {
 
   /** An empty file needs the HEAD, because s3a sends no GET for it. */
   private boolean mayDeferCheck(Entry file, OpenFileParameters parameters) throws IOException {
-    return (isListed(parameters) || opensLazily)
+    return (isListed(parameters) || opensLazily || file.wasCompared())
         && checksLength
         && file.size() > 0
         && !file.etag().isEmpty()
@@ -139,11 +143,11 @@ public final class Reads {
         cached,
         file -> {
           if (checksIceberg && IcebergCheck.appliesTo(file)) {
-            try (FSDataInputStream metadata = open(file, parameters)) {
+            try (FSDataInputStream metadata = open(file, cached.isExact(), parameters)) {
               IcebergCheck.check(file, metadata);
             }
           }
-          return open(file, parameters);
+          return open(file, cached.isExact(), parameters);
         });
   }
 
@@ -159,7 +163,7 @@ public final class Reads {
         return access.apply(file);
       } catch (FileNotFoundException e) {
         // Waits for a rename that is replacing the file, and fails if the file is gone.
-        file = readable(cluster.refresh(file.path()));
+        file = readable(cluster.refreshChanged(cached));
         if (attempt == MAX_ATTEMPTS) {
           throw unreachable(file, e.getMessage());
         }
@@ -179,7 +183,8 @@ public final class Reads {
             + reason);
   }
 
-  private FSDataInputStream open(Entry file, OpenFileParameters parameters) throws IOException {
+  private FSDataInputStream open(Entry file, boolean exact, OpenFileParameters parameters)
+      throws IOException {
     Path place = Stores.path(file.storeUri());
     FileSystem store = stores.of(place);
     if (isListed(parameters)) {
@@ -189,8 +194,8 @@ public final class Reads {
     if (actual.isDirectory()) {
       throw new FileNotFoundException(file.path() + " is a directory in its store");
     }
-    long length = file.size();
-    if (!isSameVersion(file, actual)) {
+    long length = exact ? actual.getLen() : file.size();
+    if (!exact && !isSameVersion(file, actual)) {
       if (actual.getLen() == file.size() || !mustMatch(store, place)) {
         cluster.tryRefresh(file.path());
       } else if (file.isInObjectStore()) {
@@ -272,7 +277,7 @@ public final class Reads {
    * raced with the write.
    */
   private void checkReplacedByCluster(Entry file) throws IOException {
-    Entry now = cluster.refresh(file.path());
+    Entry now = cluster.refreshChanged(file);
     if (now.id() == file.id() && now.size() != file.size()) {
       throw replaced(file, file.size(), now.size());
     }
@@ -299,7 +304,7 @@ public final class Reads {
     long pauseMillis = 5;
     while (cluster.status(file.path()).changeIndex() == file.changeIndex()) {
       if (System.nanoTime() - end >= 0) {
-        long size = cluster.refresh(file.path()).size();
+        long size = cluster.refreshChanged(file).size();
         if (size != file.size()) {
           throw replaced(file, file.size(), size);
         }

@@ -1,5 +1,6 @@
 /**
- * Recognizes Hadoop's copy routines on the calling thread's stack. Open {@code Routine} first.
+ * Recognizes Hadoop's copy routines, and engines' readers of splits, on the calling thread's stack.
+ * Open {@code Routine} first.
  *
  * <p>Not API: a type is public only for the other packages of this client.
  */

@@ -144,13 +144,7 @@ final class ResponseFilter {
 
   MetadataException readError(Caller caller, String path, Throwable failure) {
     MetadataException error = MetadataExceptions.unwrap(failure);
-    return error(
-        caller,
-        path,
-        null,
-        error.code().fault() == ErrorCode.Fault.STORE
-            ? syncError(caller, paths(path, null), error)
-            : error);
+    return error(caller, path, null, syncError(caller, paths(path, null), error));
   }
 
   /**
@@ -159,7 +153,9 @@ final class ResponseFilter {
    */
   MetadataException syncError(Caller caller, List<NamespacePath> paths, Throwable failure) {
     MetadataException error = MetadataExceptions.unwrap(failure);
-    if (caller.superuser() || error.code().fault() != ErrorCode.Fault.STORE) {
+    if (caller.superuser()
+        || (error.code().fault() != ErrorCode.Fault.STORE
+            && error.code() != ErrorCode.OUT_OF_SYNC)) {
       return error;
     }
     try (AppliedView view = views.get()) {

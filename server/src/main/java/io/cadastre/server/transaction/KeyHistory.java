@@ -20,8 +20,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What the clients of keys have listed and written in one term. It tells which length of a file a
- * user may have planned with. Nothing here is journaled. Thread-safe.
+ * What the clients of keys have listed and written in one term, and the files at which the plans of
+ * other clients have failed. It tells which length of a file a user may have planned with, and
+ * which table a stale plan makes due. Nothing here is journaled. Thread-safe.
  *
  * <p>The history is bounded, and forgets its oldest facts first. A forgotten fact can cause a
  * needless refusal, but never hides a stale plan:
@@ -93,6 +94,8 @@ public final class KeyHistory {
 
   private record Resize(long directoryId, long oldSize, long nanos) {}
 
+  private record FailedPlan(long stateIndex, long nanos) {}
+
   /** A directory that has remembered resizes. */
   private static final class Resized {
     int files;
@@ -117,6 +120,7 @@ public final class KeyHistory {
 
   private final AgingMap<String, Long> writes;
   private final AgingMap<Long, Resize> resizes;
+  private final AgingMap<String, FailedPlan> failedPlans;
   private final Map<Long, Resized> resizedDirectories = new HashMap<>();
 
   // Times are nanoseconds since the start of the term, and 0 stands for never.
@@ -136,10 +140,12 @@ public final class KeyHistory {
     sightings = new AgingMap<>(10 * percent, UserInode::bytes, (file, nanos) -> {});
     writes =
         new AgingMap<>(
-            15 * percent,
+            12 * percent,
             path -> WRITE_BYTES + 2 * path.length(),
             (path, nanos) -> forgottenWrites.inc());
     resizes = new AgingMap<>(25 * percent, id -> RESIZE_BYTES, (id, resize) -> forget(resize));
+    failedPlans =
+        new AgingMap<>(3 * percent, path -> WRITE_BYTES + 2 * path.length(), (path, plan) -> {});
   }
 
   /** The estimated heap of all facts. */
@@ -148,13 +154,16 @@ public final class KeyHistory {
         + keptVisits.bytes()
         + sightings.bytes()
         + writes.bytes()
-        + resizes.bytes();
+        + resizes.bytes()
+        + failedPlans.bytes();
   }
 
   /** Returns a time after all earlier ones, and drops the resizes that have expired by then. */
   private long advance() {
     lastTime = Math.max(lastTime + 1, time.nanoTime() - originNanos);
     resizes.removeOldestWhile(this::isExpired, (id, resize) -> release(resize));
+    failedPlans.removeOldestWhile(
+        plan -> lastTime - plan.nanos() >= RESIZE_TTL_NANOS, (path, plan) -> {});
     return lastTime;
   }
 
@@ -270,6 +279,18 @@ public final class KeyHistory {
 
   public synchronized boolean wasWritten(NamespacePath path) {
     return writes.get(path.toString()) != null;
+  }
+
+  /** The listings before this state index have shown a file that is gone, or its old length. */
+  public synchronized void planFailed(NamespacePath file, long stateIndex) {
+    failedPlans.put(file.toString(), new FailedPlan(stateIndex, advance()));
+  }
+
+  /** The state index of a file's last {@link #planFailed}; 0 if there is none. */
+  public synchronized long failedPlanIndex(NamespacePath file) {
+    advance();
+    FailedPlan plan = failedPlans.get(file.toString());
+    return plan == null ? 0 : plan.stateIndex();
   }
 
   /** The store's object no longer has the length of its file. */

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileAlreadyExistsException;
@@ -21,6 +22,7 @@ import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.FileUtil;
 import org.apache.hadoop.fs.LocatedFileStatus;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.PathIsNotEmptyDirectoryException;
 import org.apache.hadoop.fs.RawLocalFileSystem;
 import org.apache.hadoop.fs.RemoteIterator;
 import org.apache.hadoop.util.functional.FutureIO;
@@ -35,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Another program writes in the store what the cluster has loaded before. The tests make the calls
- * that engines make, on a cluster with default settings.
+ * that engines make, with a client that caches unless a test names another interval.
  */
 @ExtendWith(HadoopMaster.class)
 class OutsideChangesTest {
@@ -70,6 +72,7 @@ class OutsideChangesTest {
   /** Settings are names and values in turn. */
   private FileSystem files(String... settings) throws IOException {
     Configuration configuration = HadoopMaster.configuration();
+    configuration.set(Settings.SYNC_INTERVAL, "-1");
     for (int i = 0; i < settings.length; i += 2) {
       configuration.set(settings[i], settings[i + 1]);
     }
@@ -247,19 +250,50 @@ class OutsideChangesTest {
   }
 
   @Test
-  void anOverwriteIsRefusedWithAdviceThatWorks() throws IOException {
-    writeInStore("out/day=1/a");
-    assertThat(filesBelow(files(), "out")).hasSize(1);
-    writeInStore("out/day=1/b");
+  void anOverwriteAlsoDeletesWhatAnotherProgramHasAdded() throws IOException {
+    FileSystem files = files();
+    writeInStore("out/day=1/a", "file");
+    assertThat(filesBelow(files, "")).hasSize(2);
+    writeInStore("out/day=1/b", "out/day=2/a");
+    Files.writeString(inStore("file"), "other bytes");
 
-    assertThatThrownBy(() -> files().delete(path("out"), true))
-        .hasMessageContaining("out/day=1/b is not in the namespace), so nothing was deleted; run")
-        .hasMessageEndingWith("set fs.cadastre.sync.interval=0")
-        .hasMessageNotContaining("--unchecked");
-    assertThat(inStore("out/day=1/b")).exists();
+    assertThat(files.delete(path("out"), true)).isTrue();
+    assertThat(files.delete(path("file"), false)).isTrue();
 
-    assertThat(files(Settings.SYNC_INTERVAL, "0").delete(path("out"), true)).isTrue();
-    assertThat(inStore("out")).doesNotExist();
+    assertThat(inStore("").toFile().list()).isEmpty();
+  }
+
+  @Test
+  void aChangeThatMeetsADifferenceContinuesAsInTheStore() throws IOException {
+    FileSystem files = files(Settings.SYNC_INTERVAL, "1h");
+    writeInStore("changed", "gone", "lost/a");
+    assertThat(filesBelow(files, "")).hasSize(3);
+    writeInStore("new/sub/other");
+    Files.writeString(inStore("changed"), "other bytes");
+    for (String name : List.of("gone", "lost/a", "lost")) {
+      Files.delete(inStore(name));
+    }
+
+    assertThat(files.mkdirs(path("new/sub/own"))).isTrue();
+    assertThat(files.mkdirs(path("lost/own"))).isTrue();
+    assertThat(files.rename(path("changed"), path("renamed"))).isTrue();
+    assertThat(files.rename(path("gone"), path("nowhere"))).isFalse();
+
+    assertThat(filesBelow(files, "")).containsExactly("new/sub/other", "renamed");
+    assertThat(inStore("new/sub/own")).isDirectory();
+  }
+
+  @Test
+  void aRefusedDeleteOfADirectoryShowsItsNewEntries() throws IOException {
+    FileSystem files = files();
+    files.mkdirs(path("d"));
+    assertThat(list(files, "d")).isEmpty();
+    writeInStore("d/new");
+
+    assertThatThrownBy(() -> files.delete(path("d"), false))
+        .isInstanceOf(PathIsNotEmptyDirectoryException.class);
+
+    assertThat(list(files, "d")).containsExactly("new");
   }
 
   @Test
@@ -283,11 +317,15 @@ class OutsideChangesTest {
   })
   void distcpDoesNotTakeANewSourceFileForAMissingOne(String key, String value) throws IOException {
     writeInStore("source/a");
+    // Only a mount's own choice shows whether distcp overrides it.
+    Map<String, String> caching = Map.of("cadastre.user.file.metadata.sync.interval", "-1");
+    HadoopMaster.client().setPolicy(path("source").toString(), caching);
     assertThat(list(files(), "source")).hasSize(1);
     writeInStore("source/b");
 
     assertThat(list(files(key, value, Settings.SYNC_INTERVAL, "-1"), "source")).hasSize(1);
-    assertThat(list(files(key, value), "source")).containsExactly("a", "b");
+    assertThat(list(files(key, value, Settings.SYNC_INTERVAL, ""), "source"))
+        .containsExactly("a", "b");
   }
 
   /** The ways to read a file's contents. */

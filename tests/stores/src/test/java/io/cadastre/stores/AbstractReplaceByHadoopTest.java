@@ -44,6 +44,7 @@ import org.junit.jupiter.api.Timeout;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class AbstractReplaceByHadoopTest {
   static final int ROUNDS = Integer.getInteger("cadastre.replace.rounds", 6);
+  static final String INTERVAL = "fs.cadastre.sync.interval";
   static final URI CADASTRE = URI.create("cadastre:///");
 
   final Configuration configuration = new Configuration();
@@ -139,16 +140,19 @@ abstract class AbstractReplaceByHadoopTest {
     assertThat(read(bare, inStore(file))).isEqualTo(size);
   }
 
-  final FileSystem with(String key, String value) throws Exception {
+  /** Settings are names and values in turn. */
+  final FileSystem with(String... settings) throws Exception {
     Configuration changed = new Configuration(configuration);
-    changed.set(key, value);
+    for (int i = 0; i < settings.length; i += 2) {
+      changed.set(settings[i], settings[i + 1]);
+    }
     return asAdmin(() -> FileSystem.newInstance(CADASTRE, changed));
   }
 
   @Test
   void aFileThatWasReplacedInTheStoreIsNeverCutToItsCachedLength() throws Exception {
     Path file = new Path("/m/stale/f");
-    try (FileSystem impatient = with("fs.cadastre.commit.wait", "0ms")) {
+    try (FileSystem impatient = with("fs.cadastre.commit.wait", "0ms", INTERVAL, "-1")) {
       for (int cached : new int[] {0, 8, 30}) {
         write(file, cached);
         FileStatus listed = files.listStatus(file.getParent())[0];
@@ -179,10 +183,10 @@ abstract class AbstractReplaceByHadoopTest {
     write(file, 8);
     FileStatus listed = files.listStatus(file.getParent())[0];
     writeInStore(file, 18);
-    try (FileSystem unchecked = with("fs.cadastre.length.check", "false")) {
+    try (FileSystem unchecked = with("fs.cadastre.length.check", "false", INTERVAL, "-1")) {
       assertThat(read(unchecked.openFile(file).withFileStatus(listed).build().get())).isEqualTo(18);
+      assertThat(unchecked.getFileStatus(file).getLen()).isEqualTo(18);
     }
-    assertHolds(file, 18);
   }
 
   @Test
@@ -403,8 +407,9 @@ abstract class AbstractReplaceByHadoopTest {
     assertHolds(file, 4);
 
     writeInStore(file, 11);
-    assertThatThrownBy(() -> files.delete(file, false)).hasMessageContaining("has changed");
-    assertHolds(file, 11);
-    assertThat(files.delete(file, false)).isTrue();
+    try (FileSystem caching = with(INTERVAL, "-1")) {
+      assertThat(caching.delete(file, false)).isTrue();
+    }
+    assertThat(bare.exists(inStore(file))).isFalse();
   }
 }

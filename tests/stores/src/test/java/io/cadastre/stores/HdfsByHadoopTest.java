@@ -44,6 +44,10 @@ class HdfsByHadoopTest {
           assertThat(in.readAllBytes()).containsExactly(7);
         }
         checkFailedWritersDeleteOnlyTheirOwnFiles(store, files);
+      }
+      Configuration caching = new Configuration(configuration);
+      caching.set("fs.cadastre.sync.interval", "-1");
+      try (FileSystem files = FileSystem.newInstance(URI.create("cadastre:///"), caching)) {
         checkOnlyAFileThatIsStillWrittenMayGrow(store, files);
       }
       assertThat(copies(store, "/usual")).isEqualTo(3);

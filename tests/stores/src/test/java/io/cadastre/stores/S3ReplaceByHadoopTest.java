@@ -72,13 +72,15 @@ class S3ReplaceByHadoopTest extends AbstractReplaceByHadoopTest {
   }
 
   @Test
-  void anObjectThatWasDeletedInTheBucketIsForgottenByItsReader() throws IOException {
+  void anObjectThatWasDeletedInTheBucketIsForgottenByItsReader() throws Exception {
     Path file = new Path("/m/deleted/f");
     write(file, 8);
     assertHolds(file, 8);
     bucket.removeKey("deleted/f");
-    assertThatThrownBy(() -> files.open(file)).isInstanceOf(FileNotFoundException.class);
-    assertThat(files.exists(file)).isFalse();
+    try (FileSystem caching = with(INTERVAL, "-1")) {
+      assertThatThrownBy(() -> caching.open(file)).isInstanceOf(FileNotFoundException.class);
+      assertThat(caching.exists(file)).isFalse();
+    }
   }
 
   @Test
@@ -111,11 +113,12 @@ class S3ReplaceByHadoopTest extends AbstractReplaceByHadoopTest {
     }
   }
 
-  /** A client whose requests are recorded, and which has opened its first file in the bucket. */
+  /** A client that caches, whose requests are recorded, and which has opened its first file. */
   private FileSystem recorded(String key, String value) throws Exception {
     Configuration changed = new Configuration(configuration);
     changed.set("fs.s3a.endpoint", proxy.endpoint().toString());
     changed.set("fs.cadastre.commit.wait", "0ms");
+    changed.set(INTERVAL, "-1");
     changed.set(key, value);
     FileSystem client = asAdmin(() -> FileSystem.newInstance(CADASTRE, changed));
     write(new Path("/m/first"), 1);
@@ -182,7 +185,7 @@ class S3ReplaceByHadoopTest extends AbstractReplaceByHadoopTest {
       }
       bucket.removeKey("same-length/f");
       assertThatThrownBy(() -> read(lazy, file)).isInstanceOf(FileNotFoundException.class);
-      assertThat(files.exists(file)).isFalse();
+      assertThat(lazy.exists(file)).isFalse();
     }
   }
 
@@ -193,7 +196,7 @@ class S3ReplaceByHadoopTest extends AbstractReplaceByHadoopTest {
     writeInStore(file, 18);
     String mode = "fs.s3a.bucket." + S3Server.BUCKET + ".change.detection.mode";
     try (FileSystem client = recorded(mode, "warn")) {
-      assertThat(client.openFile(file).withFileStatus(files.getFileStatus(file)).build())
+      assertThat(client.openFile(file).withFileStatus(client.getFileStatus(file)).build())
           .isCompletedExceptionally();
     }
   }

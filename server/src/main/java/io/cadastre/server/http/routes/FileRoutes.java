@@ -41,7 +41,17 @@ final class FileRoutes {
                     "access",
                     Field.Type.TEXT,
                     "Fails with PERMISSION_DENIED unless the caller has these rights on the entry, such"
-                        + " as `rw` or `r-x`.")),
+                        + " as `rw` or `r-x`."),
+                optional(
+                    "opens",
+                    Field.Type.FLAG,
+                    "The caller opens the file next, and verifies the entry in the store. On an exact"
+                        + " mount, the master then sends no request for a known object."),
+                optional(
+                    "readsSplit",
+                    Field.Type.FLAG,
+                    "The caller reads a part of the file, as planned from a listing. Fails with"
+                        + " OUT_OF_SYNC if that listing was stale.")),
             new StatusResource(sources.calls(), calls))
         .returns(FileSchemas.STATUS)
         .example("path=/data/a.csv", STATUS_EXAMPLE);

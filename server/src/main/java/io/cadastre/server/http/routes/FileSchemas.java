@@ -21,7 +21,12 @@ final class FileSchemas {
   static final Schema STATUS =
       Schema.object("Status", "The entry at a path.")
           .including(ENTRY)
-          .including(CommonSchemas.READ_INFO);
+          .including(CommonSchemas.READ_INFO)
+          .optional("exact", BOOLEAN, "With `opens`: true if the sync interval of the path is 0.")
+          .optional(
+              "compared",
+              BOOLEAN,
+              "With `opens`: true if this call has compared the path with its store.");
 
   static final Schema LIST_END =
       Schema.object("ListEnd", "The last line of a complete listing.")

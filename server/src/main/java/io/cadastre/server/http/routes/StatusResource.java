@@ -38,6 +38,10 @@ final class StatusResource implements Route.Resource {
     String path = exchange.arguments().path("path").toString();
     GetStatus.Builder status =
         GetStatus.newBuilder().setPath(path).setSync(ReadFields.sync(exchange));
+    status
+        .getSyncBuilder()
+        .setOpens(exchange.arguments().flag("opens"))
+        .setReadsSplit(exchange.arguments().flag("readsSplit"));
     CallRequest.Builder request = CallRequest.newBuilder().setGetStatus(status);
     if (!exchange.arguments().has("access")) {
       calls.read(exchange, request, response -> send(exchange, path, response));
@@ -81,6 +85,12 @@ final class StatusResource implements Route.Resource {
       return;
     }
     Json served = ApiCalls.served(Json.object(), response.getServed());
+    if (response.getServed().getExact()) {
+      served.put("exact", true);
+    }
+    if (response.getServed().getCompared()) {
+      served.put("compared", true);
+    }
     exchange.answer(HttpStatus.OK, LINES.get().line(response.getStatus(), path, served));
   }
 }

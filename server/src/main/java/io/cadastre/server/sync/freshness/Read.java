@@ -28,7 +28,7 @@ public record Read(
     return target != null && target.isDirectory();
   }
 
-  boolean exists() {
+  public boolean exists() {
     return target != null && target.exists();
   }
 }

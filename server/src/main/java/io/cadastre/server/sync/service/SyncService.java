@@ -178,7 +178,10 @@ public final class SyncService {
    */
   public CompletableFuture<Verdict> beforeRead(
       Leadership leadership, User user, Query query, long deadlineNanos) {
-    return waiting.await(leadership, user, query, deadlineNanos);
+    return StalePlans.concern(query)
+        ? new StalePlans(leadership, freshness(leadership), user, query)
+            .around(() -> waiting.await(leadership, user, query, deadlineNanos))
+        : waiting.await(leadership, user, query, deadlineNanos);
   }
 
   /**

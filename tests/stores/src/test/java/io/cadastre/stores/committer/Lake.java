@@ -29,13 +29,13 @@ import org.apache.hadoop.security.UserGroupInformation;
  * A master with a bucket at {@code /m}, and the configuration of an engine that runs as an ordinary
  * user. The engine does not retry its requests to the bucket, except where a test asks for that.
  */
-final class Lake implements AutoCloseable {
+public final class Lake implements AutoCloseable {
   static final String FACTORY = "mapreduce.outputcommitter.factory.scheme.cadastre";
 
-  final MemoryBucket bucket = new MemoryBucket();
-  final MemoryS3 s3 = new MemoryS3(bucket);
+  public final MemoryBucket bucket = new MemoryBucket();
+  public final MemoryS3 s3 = new MemoryS3(bucket);
   final TestMaster master;
-  final Configuration configuration = new Configuration();
+  public final Configuration configuration = new Configuration();
   private final UserGroupInformation user = UserGroupInformation.createRemoteUser("engine");
 
   /** Work of the engine. */
@@ -43,7 +43,7 @@ final class Lake implements AutoCloseable {
     void run() throws Exception;
   }
 
-  Lake(java.nio.file.Path directory) {
+  public Lake(java.nio.file.Path directory) {
     master = TestMaster.in(directory).withInMemoryJournal().withHttp().start();
     client().createDirectory("/.commits", DirectoryOptions.DEFAULT.withMode(01777));
     client().createDirectory("/m", DirectoryOptions.DEFAULT.withMode(0777));

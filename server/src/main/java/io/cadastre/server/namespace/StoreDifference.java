@@ -63,7 +63,10 @@ final class StoreDifference {
   static List<NamespacePath> places(MetadataException refusal, List<NamespacePath> paths) {
     String stale = refusal.context().get(ErrorInfos.STALE);
     if (stale != null) {
-      return List.of(NamespacePath.of(stale));
+      NamespacePath place = NamespacePath.of(stale);
+      boolean onTheWay =
+          paths.size() <= MAX_COMPARED_PLACES && paths.stream().anyMatch(place::isPrefixOf);
+      return onTheWay ? paths : List.of(place);
     }
     return refusal.getCause() instanceof UfsException && CONFLICTS.contains(refusal.code())
         ? paths

@@ -20,7 +20,7 @@ final class Aftermath {
   private static final long LENGTHY_NANOS = 1_900_000_000;
 
   /** What happened to one change. */
-  private enum Outcome {
+  private enum Kind {
     /** It was done or refused by whoever was asked. */
     DECIDED,
     /** The leader that inspected the store took it for done. */
@@ -28,7 +28,29 @@ final class Aftermath {
     /** It was sent again when its directory was due, so its paths were compared first. */
     COMPARED_FIRST,
     /** It was refused, and sent again when its directory was due. */
-    COMPARED_AFTER
+    COMPARED_AFTER,
+    /** It was refused for a difference, and a fault has ended the syncs. */
+    REPAIR_CUT_SHORT,
+    /** It was sent again after some of those syncs. */
+    SENT_AGAIN_IN_REPAIR
+  }
+
+  /**
+   * @param syncs how many the first attempt's repair has completed
+   */
+  private record Outcome(Kind kind, int syncs) {
+    static final Outcome DECIDED = new Outcome(Kind.DECIDED, 0);
+
+    static List<Outcome> all() {
+      List<Outcome> all = new ArrayList<>();
+      for (Kind kind : Kind.values()) {
+        boolean partial = kind == Kind.REPAIR_CUT_SHORT || kind == Kind.SENT_AGAIN_IN_REPAIR;
+        for (int syncs = partial ? Repair.MAX_SYNCS : 0; syncs >= 0; syncs--) {
+          all.add(new Outcome(kind, syncs));
+        }
+      }
+      return all;
+    }
   }
 
   /** A change with what the namespace makes of it at once, and its answer. */
@@ -105,7 +127,7 @@ final class Aftermath {
     List<Outcome> outcomes = Collections.nCopies(sent.size(), Outcome.DECIDED);
     boolean disagreed = !besideSync.isEmpty();
     for (Sent one : sent) {
-      if (one.expected().storeDisagrees()
+      if (one.expected().metDifference()
           || mayInvalidateAfterSteps(one.change())
           || forgetsIncompleteFile(world.namespace, one.change())) {
         disagreed = true;
@@ -174,7 +196,7 @@ final class Aftermath {
       return Comparison.isLike(state, after);
     }
     Sent next = sent.get(found.size());
-    for (Outcome outcome : Outcome.values()) {
+    for (Outcome outcome : Outcome.all()) {
       if (!isPossible(outcome, next)) {
         continue;
       }
@@ -193,11 +215,13 @@ final class Aftermath {
   }
 
   private boolean isPossible(Outcome outcome, Sent sent) {
-    return switch (outcome) {
+    return switch (outcome.kind()) {
       case DECIDED -> true;
-      case TAKEN_FOR_DONE -> sent.expected().storeDisagrees() && sent.answer().refusal().isEmpty();
+      case TAKEN_FOR_DONE -> sent.expected().metDifference() && sent.answer().refusal().isEmpty();
       case COMPARED_FIRST -> isUnderGivenUp(sent.change());
       case COMPARED_AFTER -> !sent.expected().ok() && isUnderGivenUp(sent.change());
+      case REPAIR_CUT_SHORT, SENT_AGAIN_IN_REPAIR ->
+          sent.expected().metDifference() && wasInterrupted();
     };
   }
 
@@ -221,7 +245,7 @@ final class Aftermath {
 
   /** Null if it cannot be. */
   private Verdict apply(Namespace namespace, Change change, Outcome outcome) {
-    return switch (outcome) {
+    return switch (outcome.kind()) {
       case DECIDED -> namespace.apply(change);
       case TAKEN_FOR_DONE -> LaterLeader.done(namespace, change);
       case COMPARED_FIRST -> {
@@ -232,6 +256,14 @@ final class Aftermath {
         Verdict refused = namespace.apply(change);
         compare(namespace, change);
         yield refused;
+      }
+      case REPAIR_CUT_SHORT, SENT_AGAIN_IN_REPAIR -> {
+        Verdict refused = namespace.applyOnce(change);
+        if (!refused.metDifference()) {
+          yield null;
+        }
+        Repair.run(namespace, change, outcome.syncs());
+        yield outcome.kind() == Kind.REPAIR_CUT_SHORT ? refused : namespace.apply(change);
       }
     };
   }

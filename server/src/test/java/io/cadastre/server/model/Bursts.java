@@ -100,7 +100,11 @@ final class Bursts {
               .anyMatch(
                   path ->
                       world.marksFor(change.paths()).isDue(namespace, path, SyncModel.Depth.SELF));
-      if (!free || due || namespace.leftOut(change).isPresent()) {
+      // The syncs after a difference reach the directories above the change.
+      if (!free
+          || due
+          || namespace.leftOut(change).isPresent()
+          || namespace.copy().applyOnce(change).metDifference()) {
         return false;
       }
       taken.addAll(paths);

@@ -7,7 +7,6 @@ import io.cadastre.server.model.Step.Freshness;
 import io.cadastre.server.model.Step.Question;
 import io.cadastre.server.model.Step.Via;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -86,7 +85,10 @@ final class Mutations {
     CallRequest request = world.own.identified(change.request(condition));
     // A second call would compare once more what is due.
     Via via = compared ? Via.OWN_ID : step.via();
-    List<String> syncedTwice = via == Via.TOGETHER ? namespace.syncedBy(change) : List.of();
+    if (via == Via.TOGETHER && expected.metDifference()) {
+      // The slower call could be planned between two syncs of the faster one.
+      via = Via.TWICE;
+    }
     CompletableFuture<OwnCalls.Answer> other =
         via == Via.TOGETHER ? CompletableFuture.supplyAsync(() -> ask(expected, request)) : null;
     OwnCalls.Answer answer = ask(expected, request);
@@ -94,11 +96,6 @@ final class Mutations {
         other != null ? other.join() : via == Via.TWICE ? ask(expected, request) : null;
     Verdict verdict = settle(aftermath, change, expected, answer);
     accept(change, verdict, answer, newest);
-    // The slower call's sync may update these directories after the faster call has finished.
-    syncedTwice.stream()
-        .map(namespace::find)
-        .filter(Objects::nonNull)
-        .forEach(directory -> directory.changeIndexKnown = false);
     if (second != null) {
       sameAnswer(verdict, answer, second);
     }

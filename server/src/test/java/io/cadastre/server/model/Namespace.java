@@ -178,42 +178,14 @@ final class Namespace {
     return at;
   }
 
-  /** Does a change, or says why not. */
+  /** Does a change, or says why not. If its store differs, the difference is synced. */
   Verdict apply(Change change) {
-    Verdict verdict = applyOnce(change);
-    List<String> synced = syncedAfter(change, verdict);
-    for (String path : synced) {
-      SyncModel.run(this, path, SyncModel.Depth.SELF, Step.Trouble.NONE, "");
+    Verdict first = applyOnce(change);
+    if (!first.metDifference()) {
+      return first;
     }
-    return synced.isEmpty() ? verdict : applyOnce(change);
-  }
-
-  /** The directories that a change would sync before its second attempt, if it needs one. */
-  List<String> syncedBy(Change change) {
-    return syncedAfter(change, copy().applyOnce(change));
-  }
-
-  private List<String> syncedAfter(Change change, Verdict first) {
-    List<String> above = new ArrayList<>();
-    if (first.storeDisagrees() && makesParents(change) && hasLostAncestor(change)) {
-      String at = "/";
-      for (String name : Paths.components(Paths.parent(change.path()))) {
-        at = Paths.child(at, name);
-        above.add(at);
-      }
-    }
-    return above;
-  }
-
-  /** Whether the store lacks the known directory in which the change would create a directory. */
-  private boolean hasLostAncestor(Change change) {
-    String top = firstMissing(change, change.path());
-    StoreModel store = storeOf(top);
-    String stored = Paths.parent(top);
-    while (store.find(stored) == null) {
-      stored = Paths.parent(stored);
-    }
-    return store.isDirectory(stored) && !stored.equals(Paths.parent(top));
+    Repair.run(this, change, Integer.MAX_VALUE);
+    return Repair.isFollowedByAttempt(change) ? applyOnce(change).afterDifference() : first;
   }
 
   private static boolean makesParents(Change change) {
@@ -221,7 +193,8 @@ final class Namespace {
         || (change instanceof Change.MakeFile file && file.parents());
   }
 
-  private Verdict applyOnce(Change change) {
+  /** One attempt, without a sync. */
+  Verdict applyOnce(Change change) {
     try {
       if (change instanceof Change.MakeDirectory make) {
         return makeDirectory(make);
@@ -354,7 +327,10 @@ final class Namespace {
       }
       Inode there = store.find(change.path());
       if (there == null || there.directory) {
-        throw new Refused(there == null ? ErrorCode.FILE_STATE : ErrorCode.NOT_A_FILE);
+        throw new Refused(
+            there == null
+                ? Verdict.refused(ErrorCode.FILE_STATE)
+                : Verdict.refused(ErrorCode.NOT_A_FILE).afterDifference());
       }
       file.incomplete = false;
       file.asIn(there);

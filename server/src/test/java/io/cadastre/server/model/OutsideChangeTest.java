@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** What the model expects of a change after another writer has changed the store. */
@@ -32,7 +33,8 @@ class OutsideChangeTest {
   void aRewrittenFileIsNotDeletedMovedOrReplaced() {
     for (Change change : CHANGES) {
       assertTrue(
-          after(new OutsideChange.Write(FILE, 1)).apply(change).storeDisagrees(), change::toString);
+          after(new OutsideChange.Write(FILE, 1)).applyOnce(change).storeDisagrees(),
+          change::toString);
     }
   }
 
@@ -40,19 +42,26 @@ class OutsideChangeTest {
   void aChangedModeDoesNotPreventTheChange() {
     for (Change change : CHANGES) {
       assertFalse(
-          after(new OutsideChange.Chmod(FILE, 0600)).apply(change).storeDisagrees(),
+          after(new OutsideChange.Chmod(FILE, 0600)).applyOnce(change).storeDisagrees(),
           change::toString);
     }
   }
 
-  /** Only after such a sync may a change index exceed that of the change. */
   @Test
-  void onlyACreateWithParentsBelowALostDirectorySyncsItsAncestors() {
-    OutsideChange loss = new OutsideChange.Erase("/rw/d");
-    Change withParents = new Change.MakeFile("/rw/d/a/f", true, false);
+  void aCreateContinuesAfterADifference() {
+    Namespace namespace = after(new OutsideChange.Erase("/rw/d"));
 
-    assertEquals(List.of("/rw", "/rw/d", "/rw/d/a"), after(loss).syncedBy(withParents));
-    assertEquals(List.of(), after(loss).syncedBy(new Change.MakeFile("/rw/d/g", false, false)));
-    assertEquals(List.of(), after(new OutsideChange.Write(FILE, 2)).syncedBy(withParents));
+    assertTrue(namespace.apply(new Change.MakeFile("/rw/d/a/f", true, false)).ok());
+    assertEquals(List.of("a"), List.copyOf(namespace.find("/rw/d").children.keySet()));
+  }
+
+  /** The simulation must reject a delete that succeeds on its first attempt. */
+  @Test
+  void aDeleteIsRefusedOnceAfterADifference() {
+    Namespace namespace = after(new OutsideChange.Write(FILE, 2));
+    Change delete = new Change.Remove(FILE, false, false, Change.Condition.NONE);
+
+    assertFalse(namespace.apply(delete).matches(Optional.empty()));
+    assertTrue(namespace.apply(delete).ok());
   }
 }

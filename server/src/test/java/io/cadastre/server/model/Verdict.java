@@ -10,27 +10,37 @@ import java.util.Optional;
  * @param refusal why it is refused; null if it is done
  * @param storeDisagrees refused because the store is not as known; which word is used for that is
  *     left open
+ * @param metDifference whether the first attempt has found that the store is not as known
  * @param stored whether its answer is kept under the operation id: it changed something
  * @param target the inode of the answer; null if it is refused
  * @param touched the inodes whose change index becomes that of the answer
  */
 record Verdict(
-    ErrorCode refusal, boolean storeDisagrees, boolean stored, Inode target, List<Inode> touched) {
+    ErrorCode refusal,
+    boolean storeDisagrees,
+    boolean metDifference,
+    boolean stored,
+    Inode target,
+    List<Inode> touched) {
 
   static Verdict refused(ErrorCode code) {
-    return new Verdict(code, false, false, null, List.of());
+    return new Verdict(code, false, false, false, null, List.of());
   }
 
   static Verdict disagrees() {
-    return new Verdict(null, true, false, null, List.of());
+    return new Verdict(null, true, true, false, null, List.of());
   }
 
   static Verdict nothingToDo(Inode target) {
-    return new Verdict(null, false, false, target, List.of());
+    return new Verdict(null, false, false, false, target, List.of());
   }
 
   static Verdict done(Inode target, List<Inode> touched) {
-    return new Verdict(null, false, true, target, touched.stream().distinct().toList());
+    return new Verdict(null, false, false, true, target, touched.stream().distinct().toList());
+  }
+
+  Verdict afterDifference() {
+    return new Verdict(refusal, storeDisagrees, true, stored, target, touched);
   }
 
   boolean ok() {

@@ -60,7 +60,7 @@ final class CommitRights {
               "This user has not begun an upload to "
                   + file.path()
                   + ", so its object may be another user's. Create the file before you upload it,"
-                  + " or load the object with `cadastre fs load-metadata -F`")
+                  + " or load the object with `cadastre fs load-metadata`")
           .with("path", file.path())
           .with(ErrorInfos.STALE, file.path());
     }

@@ -164,6 +164,9 @@ final class SubtreeComparison {
       if (e.kind() == Kind.REPLACED) {
         return level.storePath + " was replaced during the comparison";
       }
+      if (e.kind() == Kind.NOT_A_DIRECTORY) {
+        return level.storePath + " is no longer a directory";
+      }
       if (e.kind() != Kind.ABSENT) {
         throw e;
       }

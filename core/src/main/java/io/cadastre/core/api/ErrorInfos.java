@@ -29,6 +29,12 @@ public final class ErrorInfos {
    */
   public static final String EXCLUDED = "excluded";
 
+  /**
+   * In the context of NOT_FOUND, if the caller verifies objects itself: the store was not asked,
+   * and may have the path at this URI.
+   */
+  public static final String UNLOADED = "unloaded";
+
   /** In the context of OUTCOME_UNKNOWN: the change is still running, and this is how far it is. */
   public static final String PROGRESS = "progress";
 

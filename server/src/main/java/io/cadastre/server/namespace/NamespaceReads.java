@@ -6,6 +6,7 @@ import io.cadastre.core.api.proto.CallResponse;
 import io.cadastre.core.api.proto.Count;
 import io.cadastre.core.api.proto.CountResult;
 import io.cadastre.core.api.proto.FileStatus;
+import io.cadastre.core.api.proto.GetStatus;
 import io.cadastre.core.api.proto.ListRequest;
 import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.core.api.proto.ServedAt;
@@ -108,11 +109,35 @@ public final class NamespaceReads {
   record Call(CallRequest request, Caller caller, long arrivalNanos, long deadlineNanos) {}
 
   CompletableFuture<CallResponse.Builder> status(Call call) {
-    NamespacePath path = NamespacePath.of(call.request().getGetStatus().getPath());
-    SyncOptions options = call.request().getGetStatus().getSync();
-    if (options.getOpens()) {
-      return statusForOpen(call, path, options);
+    GetStatus request = call.request().getGetStatus();
+    NamespacePath path = NamespacePath.of(request.getPath());
+    if (request.getSync().getOpens()) {
+      return statusForOpen(call, path, request.getSync());
     }
+    if (!StatusSync.isRequested(request)) {
+      return status(call, path, request.getSync());
+    }
+    StatusSync chosen;
+    try (AppliedView view = replica.newestView()) {
+      chosen = StatusSync.of(view, sync.newestFreshness().rules(), path, request);
+    }
+    if (!chosen.isUnverified()) {
+      return status(call, path, chosen.options());
+    }
+    return CompletableFuture.completedFuture(chosen.options())
+        .thenCompose(options -> status(call, path, options))
+        .handle(
+            (response, failure) -> {
+              if (failure != null) {
+                throw chosen.unverified(failure);
+              }
+              response.getServedBuilder().setUnverified(true);
+              return response;
+            });
+  }
+
+  private CompletableFuture<CallResponse.Builder> status(
+      Call call, NamespacePath path, SyncOptions options) {
     return read(
         need(call, path, SyncDepth.SELF, options),
         (view, pass) -> CallResponse.newBuilder().setStatus(status(view, pass, path, call)));

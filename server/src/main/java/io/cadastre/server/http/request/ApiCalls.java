@@ -224,6 +224,9 @@ public final class ApiCalls {
     if (served.getSkippedEntries() > 0) {
       json.put("skippedEntries", served.getSkippedEntries());
     }
+    if (served.getUnverified()) {
+      json.put("unverified", true);
+    }
     return json.put("stateIndex", served.getStateIndex())
         .put("node", served.getNode())
         .put("epoch", served.getEpoch())

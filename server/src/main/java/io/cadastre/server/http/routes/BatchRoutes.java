@@ -1,6 +1,7 @@
 package io.cadastre.server.http.routes;
 
 import static io.cadastre.server.http.request.Schema.Type.STRING;
+import static io.cadastre.server.http.request.Schema.Type.STRING_MAP;
 
 import io.cadastre.core.api.FrameLimits;
 import io.cadastre.core.api.proto.CallRequest;
@@ -33,7 +34,12 @@ final class BatchRoutes {
               "entries",
               Schema.Type.of(FileSchemas.STATUS).array(),
               "The entries that exist, in any order.")
-          .has("missing", STRING.array(), "The paths that do not exist.");
+          .has("missing", STRING.array(), "The paths that do not exist.")
+          .optional(
+              "unloaded",
+              STRING_MAP,
+              "Only with `callerVerifies`: the store URI of each path that the namespace lacks"
+                  + " and the store may have.");
   private static final Schema DONE =
       Schema.object("BatchDone", "The result of a change of many files.")
           .including(CommonSchemas.CHANGE_INFO)
@@ -50,7 +56,8 @@ final class BatchRoutes {
         Route.post(
                 "/v1/batch/status",
                 "Looks up each path as `/v1/status` does. It changes nothing, and needs no operation id.",
-                ReadFields.after(PATHS),
+                ReadFields.after(
+                    PATHS, StatusResource.CALLER_VERIFIES, StatusResource.CONFIRM_ABSENCE),
                 exchange -> new StatusBatch(calls, exchange).start())
             .returns(STATUSES)
             .example(EXAMPLE, "{\"entries\":[],\"missing\":[\"/data/a.csv\",\"/data/b.csv\"]}\n"),

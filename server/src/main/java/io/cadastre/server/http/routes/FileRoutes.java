@@ -51,7 +51,9 @@ final class FileRoutes {
                     "readsSplit",
                     Field.Type.FLAG,
                     "The caller reads a part of the file, as planned from a listing. Fails with"
-                        + " OUT_OF_SYNC if that listing was stale.")),
+                        + " OUT_OF_SYNC if that listing was stale."),
+                StatusResource.CALLER_VERIFIES,
+                StatusResource.CONFIRM_ABSENCE),
             new StatusResource(sources.calls(), calls))
         .returns(FileSchemas.STATUS)
         .example("path=/data/a.csv", STATUS_EXAMPLE);

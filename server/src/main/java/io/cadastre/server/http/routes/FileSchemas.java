@@ -26,7 +26,11 @@ final class FileSchemas {
           .optional(
               "compared",
               BOOLEAN,
-              "With `opens`: true if this call has compared the path with its store.");
+              "With `opens`: true if this call has compared the path with its store.")
+          .optional(
+              "unverified",
+              BOOLEAN,
+              "Only with `callerVerifies`: true if the entry was not compared with the store.");
 
   static final Schema LIST_END =
       Schema.object("ListEnd", "The last line of a complete listing.")

@@ -1,9 +1,9 @@
 package io.cadastre.server.http.routes;
 
+import io.cadastre.core.api.ErrorInfos;
 import io.cadastre.core.api.FrameLimits;
 import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.GetStatus;
-import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.Json;
@@ -11,7 +11,6 @@ import io.cadastre.core.json.StatusJson;
 import io.cadastre.server.http.request.ApiCalls;
 import io.cadastre.server.http.request.ApiExchange;
 import io.cadastre.server.http.request.HttpStatus;
-import io.cadastre.server.http.request.ReadFields;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -26,10 +25,11 @@ final class StatusBatch {
 
   private final ApiCalls calls;
   private final ApiExchange exchange;
-  private final SyncOptions sync;
+  private final GetStatus options;
   private final Iterator<String> paths;
   private final List<Json> entries = new ArrayList<>();
   private final List<String> missing = new ArrayList<>();
+  private final Json unloaded = Json.object();
   private int open;
   private boolean failed;
 
@@ -41,7 +41,7 @@ final class StatusBatch {
     }
     this.calls = calls;
     this.exchange = exchange;
-    this.sync = ReadFields.sync(exchange);
+    this.options = StatusResource.options(exchange).build();
     this.paths = all.iterator();
   }
 
@@ -52,7 +52,7 @@ final class StatusBatch {
       open++;
       calls.read(
           exchange,
-          CallRequest.newBuilder().setGetStatus(GetStatus.newBuilder().setPath(path).setSync(sync)),
+          CallRequest.newBuilder().setGetStatus(options.toBuilder().setPath(path)),
           response -> {
             entries.add(
                 ApiCalls.served(StatusJson.of(response.getStatus(), path), response.getServed()));
@@ -61,13 +61,17 @@ final class StatusBatch {
           failure -> refused(path, failure));
     }
     if (open == 0) {
-      exchange.answer(HttpStatus.OK, Json.object().put("entries", entries).put("missing", missing));
+      Json result = Json.object().put("entries", entries).put("missing", missing);
+      exchange.answer(
+          HttpStatus.OK, options.getCallerVerifies() ? result.put("unloaded", unloaded) : result);
     }
   }
 
   /** A failure of the cluster or a store would repeat for each path, so it ends the request. */
   private void refused(String path, MetadataException failure) {
-    if (failure.code() == ErrorCode.NOT_FOUND) {
+    if (failure.context().containsKey(ErrorInfos.UNLOADED)) {
+      unloaded.put(path, failure.context().get(ErrorInfos.UNLOADED));
+    } else if (failure.code() == ErrorCode.NOT_FOUND) {
       missing.add(path);
     } else if (failure.code().fault() != ErrorCode.Fault.CALLER && !failed) {
       failed = true;

@@ -15,12 +15,27 @@ import io.cadastre.server.access.Permissions;
 import io.cadastre.server.call.Calls;
 import io.cadastre.server.http.request.ApiCalls;
 import io.cadastre.server.http.request.ApiExchange;
+import io.cadastre.server.http.request.Field;
 import io.cadastre.server.http.request.HttpStatus;
 import io.cadastre.server.http.request.ReadFields;
 import io.cadastre.server.http.request.Route;
 
 /** All that is known of a path. */
 final class StatusResource implements Route.Resource {
+  static final Field CALLER_VERIFIES =
+      Field.optional(
+          "callerVerifies",
+          Field.Type.FLAG,
+          "The caller verifies an object with its own request to the store. An exact path in an"
+              + " object store is then not synced, unless it is a known directory. The status has"
+              + " `unverified`, or NOT_FOUND has the store URI as its context `unloaded`.");
+  static final Field CONFIRM_ABSENCE =
+      Field.optional(
+          "confirmAbsence",
+          Field.Type.FLAG,
+          "Looks a path that the namespace lacks up in the store, whatever the sync interval,"
+              + " unless the caller verifies it.");
+
   /** One for each event loop. */
   private static final ThreadLocal<StatusLines> LINES =
       ThreadLocal.withInitial(() -> new StatusLines("/"));
@@ -36,8 +51,7 @@ final class StatusResource implements Route.Resource {
   @Override
   public void answer(ApiExchange exchange) {
     String path = exchange.arguments().path("path").toString();
-    GetStatus.Builder status =
-        GetStatus.newBuilder().setPath(path).setSync(ReadFields.sync(exchange));
+    GetStatus.Builder status = options(exchange).setPath(path);
     status
         .getSyncBuilder()
         .setOpens(exchange.arguments().flag("opens"))
@@ -63,6 +77,14 @@ final class StatusResource implements Route.Resource {
           Permissions.check(caller, NamespacePath.of(path), access, wanted);
           send(exchange, path, response);
         });
+  }
+
+  /** A request without its path. */
+  static GetStatus.Builder options(ApiExchange exchange) {
+    return GetStatus.newBuilder()
+        .setSync(ReadFields.sync(exchange))
+        .setCallerVerifies(exchange.arguments().flag(CALLER_VERIFIES.name()))
+        .setConfirmAbsence(exchange.arguments().flag(CONFIRM_ABSENCE.name()));
   }
 
   private static int rights(String letters) {

@@ -1,7 +1,7 @@
 """The namespace of a Cadastre cluster for fsspec, and so for pandas, Dask, PyArrow and others.
 
 Names and attributes come from the cluster, bytes from the store's own driver (s3fs for S3 and so on) with its own
-credentials. By default nothing is cached: each listing is what the cluster knows at that moment.
+credentials. No listing is cached: each is what the cluster shows at that moment.
 Manual: docs/clients/python.md.
 """
 

@@ -37,6 +37,7 @@ class Refusal(NamedTuple):
     outcome: str
     progress_id: str = ""  # Set while a change or a sync is still running. It differs whenever that has advanced.
     excluded: str = ""  # The mount's exclusions, if they have caused the error or may have.
+    unloaded: str = ""  # The store URI of a path that the namespace lacks, if the store was not asked.
 
     @staticmethod
     def read(status: int, reason: str, body: bytes) -> "Refusal":
@@ -51,11 +52,11 @@ class Refusal(NamedTuple):
         text = f"{error['message']} ({code})"
         context = error.get("context") or {}
         if "stale" in context:
-            text += ". To compare with the store first, pass sync_interval=0"
+            text += ". If this path is cached, pass sync_interval=0 to compare it with the store first"
         final = status in (400, 403, 404, 409, 412, 413) and code not in UNSETTLED
         outcome = error.get("outcome", "failed" if final else "unknown")
         return Refusal(code, text, error.get("retry", _retry_for(status)), outcome, context.get("progress id", ""),
-                       context.get("excluded", ""))
+                       context.get("excluded", ""), context.get("unloaded", ""))
 
     def exception(self) -> OSError:
         error = ERRORS.get(self.code, OSError)(self.text)
@@ -63,6 +64,7 @@ class Refusal(NamedTuple):
             error.errno = _ERRNOS[self.code]
         setattr(error, "code", self.code)
         setattr(error, "excluded", self.excluded)
+        setattr(error, "unloaded", self.unloaded)
         return error
 
 

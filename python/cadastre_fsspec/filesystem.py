@@ -13,6 +13,7 @@ from fsspec.compression import compr
 from fsspec.core import get_compression
 from fsspec.utils import isfilelike
 
+from .cluster.cache import ListedFiles
 from .cluster.identity import Identity
 from .cluster.lookups import Lookups
 from .cluster.masters import Masters
@@ -34,7 +35,7 @@ from .files.reading import Reader
 from .files.writing import Writer
 from .mapper import Mapper
 from .metadata import MetadataMethods
-from .options import flag, listings_cache, seconds, warn_of_bare_number, warn_of_unknown
+from .options import flag, listings_limits, seconds, warn_of_bare_number, warn_of_unknown
 from .paths import AnyPaths, PathLike, Paths, as_list, as_paths, normalize, topmost
 from .patterns import expand_to_remove
 from .runtime.workers import concurrently, worker_count
@@ -66,12 +67,12 @@ class CadastreFileSystem(MetadataMethods):
         self._namespace = Namespace(cluster, interval, tables, gzip)
         self._one_call = self._namespace.calls.one
         self._savings = self._namespace.savings
-        cache = listings_cache(kwargs, self)
-        self._lookups = Lookups(self._namespace, cache, flag("absence_check", absence_check))
+        listed = ListedFiles(self._namespace, *listings_limits(kwargs))
+        self._lookups = Lookups(self._namespace, listed, flag("absence_check", absence_check))
         buckets = BucketSettings(lambda: self._namespace.mounts().entries(), flag("s3_from_mount", s3_from_mount))
         drivers = Drivers(store_options or {}, buckets, self._namespace.calls)
-        self._reader = Reader(self._namespace, drivers, flag("length_check", length_check), seconds("commit_wait", commit_wait),
-                              sizes_are_cached=bool(cache))
+        self._reader = Reader(self._namespace, self._lookups, drivers, flag("length_check", length_check),
+                              seconds("commit_wait", commit_wait))
         self._writer = Writer(self._namespace, drivers)
         self._copier = Copier(self._namespace, self._reader, self._writer, drivers)
         self._uploads = Uploads(self._namespace, drivers, self._writer, lambda path, **options: self.open(path, **options))
@@ -196,7 +197,7 @@ class CadastreFileSystem(MetadataMethods):
     def _open(self, path: str, mode: str = "rb", autocommit: bool = True, **kwargs: Any) -> Any:
         if mode == "rb":
             whole = kwargs.pop(_WHOLE, None)
-            entry = self._lookups.source(normalize(path)) if whole else self._status_to_read(normalize(path))
+            entry = self._lookups.source(normalize(path), verifies=True) if whole else self._status_to_read(normalize(path))
             stored = self._reader.open(entry, kwargs, bool(whole))
             return LayeredFile(self, entry["name"], stored) if whole is None else stored
         if mode not in ("wb", "xb"):
@@ -206,7 +207,7 @@ class CadastreFileSystem(MetadataMethods):
         return file
 
     def _status_to_read(self, path: str) -> Entry:
-        return self._credited(self._lookups.source(path))
+        return self._credited(self._lookups.source(path, verifies=True))
 
     @property
     def transaction(self) -> FileTransaction:
@@ -227,7 +228,7 @@ class CadastreFileSystem(MetadataMethods):
 
     def cat_file(self, path: PathLike, start: Optional[int] = None, end: Optional[int] = None, **kwargs: Any) -> bytes:
         path = normalize(path)
-        entry = self._status_to_read(path) if start is None and end is None else self._lookups.source(path)
+        entry = self._status_to_read(path) if start is None and end is None else self._lookups.source(path, verifies=True)
         return self._reader.read(entry, start, end, kwargs)
 
     def cat(self, path: AnyPaths, recursive: bool = False, on_error: str = "raise", batch_size: Optional[int] = None,
@@ -238,7 +239,7 @@ class CadastreFileSystem(MetadataMethods):
             paths = self.expand_path(path, recursive, kwargs.pop("maxdepth", None))
             if not isinstance(path, list) and paths == [self._strip_protocol(path)]:
                 return self.cat_file(paths[0], **kwargs)
-            self._lookups.prefetch(paths)
+            self._lookups.prefetch(paths, verifies=True)
             read = _returning(() if on_error == "raise" else (Exception,), lambda each: self.cat_file(each, **kwargs))
             contents = zip(paths, concurrently(read, paths, worker_count(batch_size)))
             return {each: data for each, data in contents if on_error == "return" or not isinstance(data, Exception)}
@@ -254,7 +255,7 @@ class CadastreFileSystem(MetadataMethods):
             raise ValueError("cat_ranges: expected as many starts and ends as paths")
         names = list(map(normalize, paths))
         with self._one_call():
-            self._lookups.prefetch(names)
+            self._lookups.prefetch(names, verifies=True)
             read = _returning((OSError,) if on_error == "return" else (), lambda each: self.cat_file(*each, **kwargs))
             return concurrently(read, list(zip(names, starts, ends)), worker_count(batch_size))
 
@@ -316,16 +317,32 @@ class CadastreFileSystem(MetadataMethods):
         if outfile is None and isfilelike(lpath):
             outfile = lpath
         with self._one_logged_call("get_file"):
-            entry = self._lookups.source(normalize(rpath), is_file=False)
-            if outfile is None and entry["type"] == "directory":
-                os.makedirs(lpath, exist_ok=True)
-                return
             callback = callback or NoOpCallback()
             kwargs = {"block_size": chunksize, **kwargs, _WHOLE: True}
-            with self.open(rpath, "rb", **kwargs) as source:
-                callback.set_size(getattr(source, "size", None))
-                with self._copier.download(entry, local(lpath)) if outfile is None else nullcontext(outfile) as out:
-                    copy_bytes(source, out, callback, max_concurrency)
+
+            def download(entry: Entry) -> None:
+                with self.open(rpath, "rb", **kwargs) as source:
+                    callback.set_size(getattr(source, "size", None))
+                    with self._copier.download(entry, local(lpath)) if outfile is None else nullcontext(outfile) as out:
+                        copy_bytes(source, out, callback, max_concurrency)
+
+            if not self._if_file(normalize(rpath), download):
+                if outfile is not None:
+                    raise IsADirectoryError(f"{normalize(rpath)} is a directory, not a file")
+                os.makedirs(lpath, exist_ok=True)
+
+    def _if_file(self, path: str, transfer: Callable[[Entry], None]) -> bool:
+        """Transfers a file, or returns False for a directory. The transfer of an unverified entry can find that it is one."""
+        entry = self._lookups.source(path, is_file=False, verifies=True)
+        if entry["type"] == "directory":
+            return False
+        try:
+            transfer(entry)
+        except IsADirectoryError:
+            if not entry.get("unverified") or self._lookups.status(path)["type"] != "directory":
+                raise
+            return False
+        return True
 
     def copy(self, path1: AnyPaths, path2: AnyPaths, recursive: bool = False, maxdepth: Optional[int] = None,
              on_error: Optional[str] = None, batch_size: Optional[int] = None, callback: Any = None, **kwargs: Any) -> None:
@@ -335,25 +352,29 @@ class CadastreFileSystem(MetadataMethods):
             try:
                 self.cp_file(source, target, **kwargs)
             except FileNotFoundError:
-                if raises or self._own_type(source):  # Then it is the target's store that this host cannot find.
+                if raises or self._lookups.lookup(source):  # Then it is the target's store that this host cannot find.
                     raise
 
         with self._one_call():
             pairs = self._pair_own("copy", path1 := as_paths(path1), path2, recursive, maxdepth)
+            if len(pairs) > 1:  # A missing source must stop the later copies, which a bucket publishes in any order.
+                self._lookups.load(source for source, _ in pairs)
             self._each(copy_one, pairs, isinstance(path1, list), self._own_type, callback, batch_size, kwargs)
 
     def cp_file(self, path1: PathLike, path2: PathLike, **kwargs: Any) -> None:
+        deferred = self.transaction.files if self._intrans else None
+
+        def copy(entry: Entry) -> None:
+            self._copier.copy(self._credited(entry), normalize(path2), kwargs, deferred=deferred)
+
         with self._one_call():
-            entry = self._credited(self._lookups.source(normalize(path1), is_file=False))
-            if entry["type"] == "directory":
+            if not self._if_file(normalize(path1), copy):
                 self.makedirs(path2, exist_ok=True)
-            else:
-                self._copier.copy(entry, normalize(path2), kwargs, deferred=self.transaction.files if self._intrans else None)
 
     def _pair_own(self, method: str, sources: AnyPaths, targets: AnyPaths, recursive: bool, maxdepth: Optional[int]) -> Pairs:
         self._find_trees(sources, recursive)
         pairs = pair_copies(self, method, sources, targets, recursive, maxdepth)
-        self._lookups.prefetch(source for source, _ in pairs)
+        self._lookups.prefetch((source for source, _ in pairs), verifies=True)
         return pairs
 
     def _find_trees(self, paths: AnyPaths, recursive: bool) -> None:
@@ -362,8 +383,9 @@ class CadastreFileSystem(MetadataMethods):
             self._lookups.find_sources([path for path in as_list(paths) if not has_magic(path)])
 
     def _own_type(self, path: str) -> str:
+        """An unverified object counts as a file, until its transfer finds something else."""
         with suppress(OSError):
-            entry = self._lookups.status(path)
+            entry = self._lookups.source(path, is_file=False, verifies=True)
             return "" if entry["incomplete"] else str(entry["type"])
         return ""
 

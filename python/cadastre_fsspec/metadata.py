@@ -42,12 +42,7 @@ class MetadataMethods(AbstractFileSystem):
     def info(self, path: PathLike, refresh: bool = False, version_id: Optional[str] = None, **kwargs: Any) -> Entry:
         path = normalize(path)
         with self._refreshing(path, refresh):
-            try:
-                entry = self._shown(self._lookups.full_status(path, self._savings.of_status(path)))
-            except FileNotFoundError:
-                if not self._lookups.has_appeared_as_chunk(path):
-                    raise
-                entry = self._shown(self._lookups.full_status(path))
+            entry = self._shown(self._lookups.full_status(path, self._savings.of_status(path), self._lookups.may_be_chunk(path)))
         if version_id:
             stored = self._reader.in_driver(entry, "info", version_id=version_id)
             return {**stored, "name": path, "mtime": stored["LastModified"].timestamp()}
@@ -55,10 +50,10 @@ class MetadataMethods(AbstractFileSystem):
             entry["ETag"] = f'"{etag}"'
         return entry
 
-    def _refreshing(self, path: str, refresh: bool, below: bool = False) -> Any:
+    def _refreshing(self, path: str, refresh: bool) -> Any:
         """As in s3fs, `refresh` shows what the store has now."""
         if refresh:
-            self._lookups.invalidate_cache(path, below)
+            self._lookups.listed.invalidate(path)
         return syncing() if refresh else nullcontext()
 
     def _shown(self, entry: Entry) -> Entry:
@@ -67,9 +62,8 @@ class MetadataMethods(AbstractFileSystem):
         return follow_links(self._namespace, [entry.copy()])[0]
 
     def _visible(self, path: PathLike, may_be_chunk: bool = False) -> Optional[Entry]:
-        entry = self._lookups.lookup(normalize(path), self._savings.of_status(normalize(path)))
-        if not entry and may_be_chunk and self._lookups.has_appeared_as_chunk(normalize(path)):
-            entry = self._lookups.lookup(normalize(path))
+        path = normalize(path)
+        entry = self._lookups.lookup(path, self._savings.of_status(path), may_be_chunk and self._lookups.may_be_chunk(path))
         return self._shown(entry) if entry and not is_absent(entry) else None
 
     def sizes(self, paths: Iterable[PathLike], batch_size: Optional[int] = None) -> list[int]:
@@ -84,8 +78,8 @@ class MetadataMethods(AbstractFileSystem):
         return entry
 
     def invalidate_cache(self, path: Optional[PathLike] = None) -> None:
-        """Drops the cached listings at, above and below a path, or all. To make the cluster sync a path, use `invalidate`."""
-        self._lookups.invalidate_cache(normalize(path or "/"), below=True)
+        """Forgets the listed files at and below a path, or all. To make the cluster sync a path, use `invalidate`."""
+        self._lookups.listed.invalidate(normalize(path or "/"), below=True)
 
     def isdir(self, path: PathLike) -> bool:
         with suppress(OSError):
@@ -134,6 +128,7 @@ class MetadataMethods(AbstractFileSystem):
             raise NotImplementedError("ls: the namespace has only the current version of an object. List versions with s3fs")
         with self._refreshing(path, refresh):
             entries = self._follow_links(path, self._lookups.children(path, False, "" if detail else NAME_FIELDS))
+        self._lookups.listed.add(path, entries, is_partial=False)
         return [entry if detail else entry["name"] for entry in entries if is_listed(entry)]
 
     def _follow_links(self, path: str, listing: list[Entry]) -> list[Entry]:
@@ -148,7 +143,7 @@ class MetadataMethods(AbstractFileSystem):
             return super().find(path, maxdepth, withdirs, detail=detail)  # Old versions of fsspec use 0; new ones refuse it.
         path = normalize(path)
         if kwargs.pop("refresh", False):
-            with self._refreshing(path, True, below=True):
+            with self._refreshing(path, True):
                 return self.find(path, maxdepth, withdirs, detail, **kwargs)
         fields = "" if detail and not kwargs.get("_names_only") else NAME_FIELDS
         if prefix := kwargs.get("prefix"):
@@ -209,6 +204,7 @@ class MetadataMethods(AbstractFileSystem):
             if self._namespace.lookup(path):  # An invalid path is absent too.
                 raise
             return {}
+        self._lookups.listed.add(path, found, is_partial=bool(maxdepth or pattern))
         return {entry["name"]: entry for entry in sorted(self._follow_links(path, found), key=itemgetter("name"))
                 if is_listed(entry) and (withdirs or entry["type"] != "directory")}
 

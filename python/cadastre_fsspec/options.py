@@ -2,15 +2,12 @@
 
 import difflib
 import inspect
+import math
 import re
 import warnings
-from typing import Any, Callable, Iterable, Optional, Union
+from typing import Any, Callable, Iterable, Union
 
-from fsspec.dircache import DirCache
-
-from .cluster.cache import ListingsCache
-
-_LISTINGS_TTL_SECONDS = 5  # A program that polls a directory must see new files, even if it names no expiry.
+_LISTINGS_TTL_SECONDS = 5  # A long scan lists its table again this often.
 # fsspec reads these itself, or passes them to every file system.
 _OF_FSSPEC = {"asynchronous", "expiry_time", "listings_expiry_time", "loop", "max_paths",
               "skip_instance_cache", "use_listings_cache"}
@@ -33,15 +30,14 @@ def warn_of_bare_number(option: str, value: str) -> None:
                       f"Add a unit, such as '{text}s' or '{text}ms'", stacklevel=4)
 
 
-def listings_cache(options: dict[str, Any], fs: Any) -> Optional[ListingsCache]:
-    """Unlike in fsspec, the cache is off unless it is asked for."""
+def listings_limits(options: dict[str, Any]) -> tuple[float, float]:
+    """From fsspec's options: for how many seconds a listing vouches for its files, and how many directories are remembered."""
     ttl, paths = options.get("listings_expiry_time", _LISTINGS_TTL_SECONDS), options.get("max_paths")
-    if not flag("use_listings_cache", options.get("use_listings_cache") or False):
-        return None
     if paths is not None and not str(paths).strip().isdigit():
         raise ValueError(f"max_paths: expected a number of directories, got {paths!r}")
-    fs.dircache = DirCache(True, None if ttl is None else seconds("listings_expiry_time", ttl))
-    return ListingsCache(fs.dircache, int(paths or 0))
+    is_used = options.get("use_listings_cache") is None or flag("use_listings_cache", options["use_listings_cache"])
+    ttl_seconds = math.inf if ttl is None else seconds("listings_expiry_time", ttl)
+    return ttl_seconds, (int(paths or 0) or math.inf) if is_used and ttl_seconds > 0 else 0
 
 
 def seconds(option: str, value: Union[float, str]) -> float:

@@ -1,6 +1,6 @@
 """Fixtures for a running cluster. PythonTest in the module tests/stores starts it, and sets these variables:
 
-CADASTRE_HTTP_MASTERS   the masters; /local and /bucket are writable mounts
+CADASTRE_HTTP_MASTERS   the masters; /local and /bucket are writable mounts, which are exact
 CADASTRE_MASTERS        their client ports, for the command line, which JAVA runs from CADASTRE_CLASS_PATH
 FSSPEC_S3_ENDPOINT_URL  the bucket's endpoint, with the credentials in AWS_*
 MEMORY_S3_ENDPOINT      a bucket with tags, locks and encryption. /memory, /memory-again (as s3a) and /memory-alias (under another
@@ -9,6 +9,7 @@ MEMORY_S3_ENDPOINT      a bucket with tags, locks and encryption. /memory, /memo
 
 import json
 import os
+import urllib.request
 import uuid
 from collections import Counter
 from pathlib import Path
@@ -63,6 +64,12 @@ def new_place(fs: CadastreFileSystem, mount: str) -> Place:
     return Place(path, store, store_path)
 
 
+def caching(fs: CadastreFileSystem, place: Place) -> Place:
+    """Gives the directory the sync interval -1. Only for tests of what a cache does."""
+    fs._namespace.change("policies", path=place.path, properties={"cadastre.user.file.metadata.sync.interval": "-1"})
+    return place
+
+
 @pytest.fixture
 def local(fs: CadastreFileSystem) -> Place:
     return new_place(fs, "/local")
@@ -101,6 +108,47 @@ def s3_calls(monkeypatch: pytest.MonkeyPatch) -> S3Calls:
 
     monkeypatch.setattr(AioBaseClient, "_make_api_call", recorded)
     return calls
+
+
+@pytest.fixture
+def sent(monkeypatch: pytest.MonkeyPatch) -> list[str]:
+    """Records the operation of each request of s3fs. Unlike `s3_calls`, it includes those that fail."""
+    from aiobotocore.client import AioBaseClient
+
+    names: list[str] = []
+    call = AioBaseClient._make_api_call
+
+    def recorded(self: Any, operation: str, arguments: dict[str, Any]) -> Any:
+        names.append(operation)
+        return call(self, operation, arguments)
+
+    monkeypatch.setattr(AioBaseClient, "_make_api_call", recorded)
+    return names
+
+
+def balance(options: dict[str, Any], mount: str = "/bucket") -> Any:
+    master = options["masters"].split(",")[0].rpartition("//")[2]
+    with urllib.request.urlopen(f"http://{master}/v1/mounts?state=true") as response:
+        return next(each for each in json.load(response)["mounts"] if each["path"] == mount)["state"]["balance"]
+
+
+def requests_of_master(options: dict[str, Any], mount: str = "/bucket") -> int:
+    """How many requests the master has sent to a store for reads."""
+    return int(balance(options, mount)["sent"].get("read", 0))
+
+
+class Clock:
+    now = 0.0
+
+    def monotonic(self) -> float:
+        return self.now
+
+
+@pytest.fixture
+def clock(monkeypatch: pytest.MonkeyPatch) -> Clock:
+    """The time by which listings expire. It moves only if the test moves it."""
+    monkeypatch.setattr("cadastre_fsspec.cluster.cache.time", stopped := Clock())
+    return stopped
 
 
 def fill(fs: CadastreFileSystem, place: Place, *names: str) -> None:

@@ -8,7 +8,7 @@ import fsspec
 import pytest
 
 from cadastre_fsspec import CadastreFileSystem
-from conftest import Place, files_in, fill, needs_s3fs
+from conftest import Place, caching, files_in, fill, needs_s3fs
 
 Use = Callable[[Any, str, Path], Any]
 READS: dict[str, Use] = {
@@ -26,15 +26,24 @@ READS: dict[str, Use] = {
 @pytest.mark.parametrize("read", READS.values(), ids=READS)
 def test_a_read_finds_a_file_that_only_the_store_has(options: dict[str, Any], place: Place, tmp_path: Path, read: Use,
                                                      cached: bool) -> None:
-    fs = CadastreFileSystem(**options, use_listings_cache=cached)
-    fill(fs, place, "old")
+    fs = CadastreFileSystem(**options)
+    fill(fs, caching(fs, place) if cached else place, "old")
     assert len(fs.ls(place.path)) == 1 and not fs.exists(place.path + "/new")
     place.store.pipe_file(place.store_path + "/new", b"new")
     assert read(fs, place.path + "/new", tmp_path) == b"new"
 
 
+@pytest.mark.parametrize("method", ["exists", "isfile", "info"])
+def test_a_chunk_of_zarr_is_looked_up_in_the_store_despite_a_cache(fs: CadastreFileSystem, place: Place, method: str) -> None:
+    fill(fs, caching(fs, place), "old")
+    for name in ("0.1", "plain"):
+        assert not fs.exists(f"{place.path}/{name}")
+        place.store.pipe_file(f"{place.store_path}/{name}", b"new")
+    assert getattr(fs, method)(place.path + "/0.1") and not fs.exists(place.path + "/plain")
+
+
 def test_a_delete_finds_a_file_that_only_the_store_has(fs: CadastreFileSystem, place: Place) -> None:
-    fill(fs, place, "old", "kept")
+    fill(fs, caching(fs, place), "old", "kept")
     assert not fs.exists(place.path + "/new")
     place.store.pipe_file(place.store_path + "/new", b"new")
     fs.rm([place.path + "/old", place.path + "/new"])
@@ -42,7 +51,7 @@ def test_a_delete_finds_a_file_that_only_the_store_has(fs: CadastreFileSystem, p
 
 
 def test_a_file_that_has_replaced_a_directory_is_read(fs: CadastreFileSystem, place: Place) -> None:
-    fill(fs, place, "a/b", "kept")
+    fill(fs, caching(fs, place), "a/b", "kept")
     place.store.rm(place.store_path + "/a", recursive=True)
     place.store.pipe_file(place.store_path + "/a", b"new")
     assert fs.cat_file(place.path + "/a") == b"new"
@@ -50,6 +59,7 @@ def test_a_file_that_has_replaced_a_directory_is_read(fs: CadastreFileSystem, pl
 
 def test_without_the_check_the_cluster_is_trusted(options: dict[str, Any], local: Place, master_calls: list[str]) -> None:
     fs = CadastreFileSystem(**options, absence_check="false")
+    caching(fs, local)
     assert not fs.exists(local.path + "/new")
     local.store.pipe_file(local.store_path + "/new", b"new")
     master_calls.clear()
@@ -61,7 +71,7 @@ def test_without_the_check_the_cluster_is_trusted(options: dict[str, Any], local
 @pytest.mark.parametrize("show", [lambda fs, top: fs.ls(top, refresh=True), lambda fs, top: fs.glob(top + "/*", refresh=True),
                                   lambda fs, top: fs.exists(top + "/new", refresh=True)])
 def test_a_refresh_shows_the_store(fs: CadastreFileSystem, local: Place, show: Any) -> None:
-    assert not show(fs, local.path)
+    assert not show(fs, caching(fs, local).path)
     local.store.pipe_file(local.store_path + "/new", b"new")
     assert show(fs, local.path)
 
@@ -71,7 +81,7 @@ def test_a_refresh_shows_the_store(fs: CadastreFileSystem, local: Place, show: A
                                   lambda fs, top: fs.mkdir(top + "/lock"),
                                   lambda fs, top: fs.mv(top + "/other", top + "/lock", overwrite=False)])
 def test_a_name_that_another_program_has_released_can_be_taken(fs: CadastreFileSystem, place: Place, take: Any) -> None:
-    fill(fs, place, "lock", "other")
+    fill(fs, caching(fs, place), "lock", "other")
     with pytest.raises(FileExistsError):
         take(fs, place.path)
     place.store.rm_file(place.store_path + "/lock")
@@ -99,7 +109,7 @@ def test_a_recursive_copy_to_a_disk_that_this_host_lacks_fails(fs: CadastreFileS
 
 
 def test_a_mapper_is_cleared_of_keys_that_only_the_store_has(fs: CadastreFileSystem, place: Place) -> None:
-    fill(fs, place, "m/old", "kept")
+    fill(fs, caching(fs, place), "m/old", "kept")
     place.store.pipe_file(place.store_path + "/m/new", b"new")
     fs.get_mapper(place.path + "/m").clear()
     assert files_in(fs, place) == {"kept": "kept"}

@@ -12,6 +12,7 @@ from typing import Any
 import pytest
 
 from cadastre_fsspec import CadastreFileSystem
+from conftest import Place, caching
 from test_pinned import READS, Read
 
 pytestmark = pytest.mark.azure
@@ -109,8 +110,19 @@ def test_a_blob_of_the_same_size_replaces_the_listed_one(fs: CadastreFileSystem,
 
 
 @pytest.mark.parametrize("new", [b"", b"l", b"much longer"])
-def test_a_changed_length_fails_once(fs: CadastreFileSystem, container: Container, new: bytes) -> None:
+@pytest.mark.parametrize("read", READS)
+def test_by_default_a_changed_or_unloaded_blob_is_read(fs: CadastreFileSystem, container: Container, tmp_path: Path, read: Read,
+                                                       new: bytes) -> None:
+    container.load("f", b"listed")
+    for name in ("f", "unloaded"):
+        container.write(name, new)
+        assert read(fs, f"{container.path}/{name}", tmp_path) == new
+
+
+@pytest.mark.parametrize("new", [b"", b"l", b"much longer"])
+def test_with_a_cache_a_changed_length_fails_once(fs: CadastreFileSystem, container: Container, new: bytes) -> None:
     path = container.load("f", b"listed")
+    caching(fs, Place(container.path, None, ""))
     container.write("f", new)
     with pytest.raises(OSError, match="was replaced in its store"), fs.open(path) as file:
         file.seek(3)

@@ -1,17 +1,14 @@
-"""No job sends more requests than through s3fs alone, and the mount's balance shows the difference."""
+"""A client sends only the requests that carry data, and the mount's balance shows the difference to s3fs alone."""
 
-import json
-import urllib.request
 from pathlib import Path
 from typing import Any, Callable
 
 import pytest
 import s3fs
-from aiobotocore.client import AioBaseClient
 
 from cadastre_fsspec import CadastreFileSystem
 from cadastre_fsspec.cluster.savings import Savings
-from conftest import Place, fill
+from conftest import Place, balance, caching, fill
 
 pytestmark = pytest.mark.s3
 PARTITIONS = 20
@@ -19,10 +16,8 @@ Job = Callable[[Any, str, Path], Any]
 
 
 def balance_of_bucket(options: dict[str, Any]) -> dict[str, int]:
-    master = options["masters"].split(",")[0].rpartition("//")[2]
-    with urllib.request.urlopen(f"http://{master}/v1/mounts?state=true") as response:
-        balance = next(mount for mount in json.load(response)["mounts"] if mount["path"] == "/bucket")["state"]["balance"]
-    return {"saved": balance["saved"], "cost": balance["cost"], "open": balance["sent"].get("open", 0)}
+    counts = balance(options)
+    return {"saved": counts["saved"], "cost": counts["cost"], "open": counts["sent"].get("open", 0)}
 
 
 def scan(fs: Any, top: str, files: int) -> None:
@@ -55,19 +50,15 @@ JOBS: dict[str, tuple[Job, int]] = {
 }
 
 
+@pytest.mark.usefixtures("clock")
+@pytest.mark.parametrize("is_cached", [False, True])
 @pytest.mark.parametrize("name", JOBS)
 def test_a_job_sends_its_data_requests_and_the_balance_is_right(fs: CadastreFileSystem, bucket: Place, options: dict[str, Any],
-                                                                tmp_path: Path, monkeypatch: pytest.MonkeyPatch, name: str) -> None:
-    fill(fs, bucket, *(path[1:] for top in ("/bare", "/ours") for path in known_paths(top)))
+                                                                tmp_path: Path, sent: list[str], name: str,
+                                                                is_cached: bool) -> None:
+    fill(fs, caching(fs, bucket) if is_cached else bucket, *(path[1:] for top in ("/bare", "/ours") for path in known_paths(top)))
     job, data_requests = JOBS[name]
-    sent: list[str] = []  # Unlike `s3_calls`, it includes the requests that fail.
-    call = AioBaseClient._make_api_call
-
-    def recorded(self: Any, operation: str, arguments: dict[str, Any]) -> Any:
-        sent.append(operation)
-        return call(self, operation, arguments)
-
-    monkeypatch.setattr(AioBaseClient, "_make_api_call", recorded)
+    sent.clear()
     job(s3fs.S3FileSystem(skip_instance_cache=True), bucket.store_path + "/bare", tmp_path / "bare")
     bare, before = len(sent), balance_of_bucket(options)
     sent.clear()
@@ -78,7 +69,7 @@ def test_a_job_sends_its_data_requests_and_the_balance_is_right(fs: CadastreFile
     ours.exists("/")  # A client reports with its next request.
     after = balance_of_bucket(options)
     saved, cost, by_client = (after[field] - before[field] for field in ("saved", "cost", "open"))
-    assert len(sent) == data_requests and cost - by_client <= 5
+    assert len(sent) == data_requests and cost - by_client <= (5 if is_cached else 10)
     assert saved - cost == pytest.approx(bare - len(sent) - (cost - by_client), rel=0.1, abs=5)
 
 

@@ -410,3 +410,17 @@ def test_an_excluded_target_stops_no_other_data_file(fs: CadastreFileSystem, mou
 
     assert names_below(cold) == ["kept", "t/a/f"] + ["t/b/g"] * (call != "pipe")  # The last of a list may be a manifest.
     assert names_below(hot) == (names[:1] if call == "mv" else names)
+
+
+@pytest.mark.s3
+def test_an_unloaded_object_is_not_read_if_the_namespace_would_hide_it(memory_fs: CadastreFileSystem, memory: Place) -> None:
+    memory.store.pipe({f"{memory.store_path}/{name}": b"x" for name in ("a.hidden", "a")})
+    memory_fs._namespace.change("mounts/update", path="/memory", options={"exclude": "*.hidden"})
+    try:
+        with pytest.raises(FileNotFoundError):
+            memory_fs.cat_file(memory.path + "/a.hidden")
+    finally:
+        memory_fs._namespace.change("mounts/update", path="/memory", removeOptions=["exclude"])
+    memory_fs._namespace.change("attributes", path=memory.path, mode="0700")
+    with pytest.raises(PermissionError):
+        CadastreFileSystem(**memory_fs.storage_options | {"user": "stranger"}).cat_file(memory.path + "/a")

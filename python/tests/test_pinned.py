@@ -7,7 +7,7 @@ from typing import Any, Callable
 import pytest
 
 from cadastre_fsspec import CadastreFileSystem
-from conftest import Place, S3Calls, fill, operations
+from conftest import Place, S3Calls, caching, fill, operations
 
 pytestmark = pytest.mark.s3
 Read = Callable[[CadastreFileSystem, str, Path], bytes]
@@ -57,7 +57,7 @@ def test_a_read_is_one_request_to_each_side(fs: CadastreFileSystem, bucket: Plac
 @pytest.mark.parametrize("read", READS)
 def test_an_object_that_was_replaced_by_one_of_its_size_is_read_and_refreshed(fs: CadastreFileSystem, bucket: Place,
                                                                               tmp_path: Path, read: Read) -> None:
-    fill(fs, bucket, "old")
+    fill(fs, caching(fs, bucket), "old")
     before = fs.ukey(bucket.path + "/old")
     bucket.store.pipe_file(bucket.store_path + "/old", b"new")
     assert read(fs, bucket.path + "/old", tmp_path) == b"new"
@@ -69,7 +69,7 @@ def test_an_object_that_was_replaced_by_one_of_its_size_is_read_and_refreshed(fs
 def test_no_read_at_a_listed_offset_returns_bytes_of_another_size(options: dict[str, Any], bucket: Place, new: bytes,
                                                                   offset: int) -> None:
     fs = CadastreFileSystem(**options, commit_wait=0)
-    fill(fs, bucket, "data")
+    fill(fs, caching(fs, bucket), "data")
     bucket.store.pipe_file(bucket.store_path + "/data", new)
     with pytest.raises(OSError, match="was listed with 4 bytes"), fs.open(bucket.path + "/data") as file:
         file.seek(offset)
@@ -93,7 +93,7 @@ def test_a_deleted_object_fails_to_open(fs: CadastreFileSystem, bucket: Place, n
 def test_a_seek_never_finds_the_end_of_an_older_version(options: dict[str, Any], bucket: Place, name: str,
                                                         how: dict[str, Any]) -> None:
     fs = CadastreFileSystem(**options, commit_wait=0)
-    fill(fs, bucket, name)
+    fill(fs, caching(fs, bucket), name)
     bucket.store.pipe_file(f"{bucket.store_path}/{name}", bytes(100))
     with pytest.raises(OSError, match="was replaced in its store"):
         fs.open(f"{bucket.path}/{name}", **how).seek(0, 2)
@@ -103,7 +103,7 @@ def test_a_seek_never_finds_the_end_of_an_older_version(options: dict[str, Any],
 def test_after_isfile_a_parquet_file_is_checked_by_its_first_read(fs: CadastreFileSystem, bucket: Place,
                                                                   monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("cadastre_fsspec.drivers.opening._TRUSTED_SECONDS", 3600)
-    fill(fs, bucket, "a.parquet", "b")
+    fill(fs, caching(fs, bucket), "a.parquet", "b")
     bucket.store.rm_file(bucket.store_path + "/a.parquet")
     assert fs.isfile(bucket.path + "/a.parquet")
     with fs.open(bucket.path + "/a.parquet") as file, pytest.raises(FileNotFoundError):
@@ -126,7 +126,7 @@ def test_a_version_that_was_just_verified_needs_no_further_check(
         fs: CadastreFileSystem, bucket: Place, s3_calls: S3Calls, monkeypatch: pytest.MonkeyPatch, seconds: int, requests: int,
         name: str, how: dict[str, Any]) -> None:
     monkeypatch.setattr("cadastre_fsspec.drivers.opening._TRUSTED_SECONDS", seconds)
-    fill(fs, bucket, name)
+    fill(fs, caching(fs, bucket), name)
     s3_calls.clear()
     for _ in range(3):
         fs.open(f"{bucket.path}/{name}", **how).close()

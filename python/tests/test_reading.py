@@ -7,7 +7,7 @@ import pytest
 
 from cadastre_fsspec import CadastreFileSystem
 from cadastre_fsspec.cluster.namespace import Entry, Namespace
-from conftest import Place, S3Calls, fill
+from conftest import Place, S3Calls, caching, fill
 
 DIGITS = b"0123456789"
 
@@ -56,7 +56,7 @@ def read_by_ranges(fs: CadastreFileSystem, name: str) -> bytes:
 
 
 def replace_in_store(fs: CadastreFileSystem, place: Place, old: bytes = b"old") -> str:
-    name = place.path + "/a"
+    name = caching(fs, place).path + "/a"
     fs.pipe_file(name, old)
     place.store.pipe_file(place.store_path + "/a", DIGITS)
     assert fs.size(name) == len(old)
@@ -100,9 +100,9 @@ def test_an_overwrite_through_the_cluster_does_not_fail_a_concurrent_open(
     fs.pipe_file(name, b"old")
     status = Namespace.status
 
-    def overwrite_afterwards(namespace: Namespace, path: str, effect: dict[str, str]) -> Entry:
+    def overwrite_afterwards(namespace: Namespace, *arguments: Any, **options: Any) -> Entry:
         monkeypatch.setattr(Namespace, "status", status)
-        entry = status(namespace, path, effect)
+        entry = status(namespace, *arguments, **options)
         fs.pipe_file(name, DIGITS)
         return entry
 
@@ -123,7 +123,7 @@ def test_an_open_object_never_mixes_two_versions(fs: CadastreFileSystem, bucket:
 
 
 def test_a_file_that_was_deleted_in_the_store_leaves_the_namespace(fs: CadastreFileSystem, place: Place) -> None:
-    fill(fs, place, "a", "b")
+    fill(fs, caching(fs, place), "a", "b")
     place.store.rm_file(place.store_path + "/a")
     with pytest.raises(FileNotFoundError):
         fs.cat_file(place.path + "/a")

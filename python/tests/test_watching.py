@@ -5,7 +5,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from cadastre_fsspec import CadastreFileSystem, PositionExpired
-from conftest import Place, fill
+from conftest import Place, caching, fill
 
 
 def test_existing_entries_are_followed_by_changes(fs: CadastreFileSystem, local: Place) -> None:
@@ -36,7 +36,7 @@ def test_errors_name_their_cause(fs: CadastreFileSystem, local: Place) -> None:
 
 
 def test_invalidated_paths_are_synced(fs: CadastreFileSystem, place: Place) -> None:
-    fill(fs, place, "d/old")
+    fill(fs, caching(fs, place), "d/old")
     assert fs.find(place.path) == [f"{place.path}/d/old"]
     place.store.pipe_file(f"{place.store_path}/d/new", b"1")
     assert fs.find(place.path) == [f"{place.path}/d/old"]

@@ -2,7 +2,6 @@
 
 import json
 import posixpath
-import re
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar
 from typing import Any, Callable, Iterator, Optional, Sequence
@@ -22,7 +21,6 @@ NAME_FIELDS = "path,type,incomplete"  # What a listing of names needs.
 ABSENT = ("NOT_FOUND", "NOT_A_DIRECTORY", "INVALID_PATH")
 _MAX_BATCH_PATHS = 1000
 _MAX_BATCH_BYTES = 50_000
-_MAY_CHANGE_SUBTREE = ("delete", "rename", "attributes", "invalidate")
 _syncs: ContextVar[bool] = ContextVar("syncs", default=False)
 
 
@@ -51,6 +49,15 @@ def in_batches(paths: Sequence[str]) -> Iterator[list[str]]:
         yield batch
 
 
+def _unloaded(path: str, uri: str) -> Entry:
+    """Stands for an object that the cluster has not loaded, and that may not exist. It has no size."""
+    return {"name": path, "type": "file", "incomplete": False, "storeUri": uri, "unverified": True}
+
+
+def _read_flags(verifies: bool, confirms: bool) -> dict[str, Any]:
+    return {name: True for name, is_set in (("callerVerifies", verifies), ("confirmAbsence", confirms)) if is_set}
+
+
 class Namespace:
     """Names and attributes in the cluster. Caches only the kinds of stores, and the mount table during one call."""
 
@@ -59,10 +66,9 @@ class Namespace:
         self.savings = Savings()
         self.calls = Calls()
         self.kinds = StoreKinds(lambda: self.mounts().entries())
-        self.on_change: Callable[[str, bool], None] = lambda path, below: None  # Also called if a change may have happened.
+        self.on_change: Callable[[str], None] = lambda path: None  # Also called if a change may have happened.
         masters.extra_headers = self.savings.report
         self._interval = {"sync-interval": sync_interval} if sync_interval else {}
-        self.always_syncs = bool(re.fullmatch(r"0+ *[a-z]*", sync_interval.strip()))
         # These are headers because masters of earlier releases refuse fields that they do not know.
         self._read_headers = {"Cadastre-Sync-Tables": "true"} if sync_tables else {}
         self._list_headers = self._read_headers | {"Accept": ACCEPT} | ({"Accept-Encoding": "gzip"} if list_gzip else {})
@@ -73,14 +79,25 @@ class Namespace:
     def _query(self) -> dict[str, str]:
         return {"sync-interval": "0"} if _syncs.get() else self._interval
 
-    def status(self, path: str, effect: Headers = NEUTRAL) -> Entry:
-        """`effect` is from `savings`. By default, the status is a step of another call, and saves the store nothing."""
-        return for_fsspec(self._masters.get("status", {"path": path, **self._query}, self._read_headers | effect, json.load))
+    def status(self, path: str, effect: Headers = NEUTRAL, verifies: bool = False, confirms: bool = False) -> Entry:
+        """`effect` is from `savings`. By default, the status is a step of another call, and saves the store nothing.
 
-    def statuses(self, paths: Sequence[str], sync: bool = True) -> dict[str, Optional[Entry]]:
-        """The status of each path, or None if it is missing. Leaves out other errors, and all paths on masters before 0.4.0."""
+        With `verifies`, an object on an exact path is not synced. Its entry then has `unverified`, and no size if it is not loaded.
+        With `confirms`, the store is asked before a path is reported as missing, even if the path is cached.
+        """
+        query = {"path": path, **self._query, **_read_flags(verifies, confirms)}
+        try:
+            return for_fsspec(self._masters.get("status", query, self._read_headers | effect, json.load))
+        except FileNotFoundError as error:
+            if uri := getattr(error, "unloaded", ""):
+                return _unloaded(path, uri)
+            raise
+
+    def statuses(self, paths: Sequence[str], sync: bool = True, verifies: bool = False,
+                 confirms: bool = False) -> dict[str, Optional[Entry]]:
+        """The `status` of each path, or None if it is missing. Leaves out the paths with other errors."""
         found: dict[str, Optional[Entry]] = {}
-        query = self._query if sync else {"sync-interval": "-1"}
+        query = (self._query if sync else {"sync-interval": "-1"}) | _read_flags(verifies, confirms)
         for batch in in_batches(paths):
             try:
                 result = self._masters.query("batch/status", {"paths": batch, **query}, self._read_headers | NEUTRAL)
@@ -89,6 +106,7 @@ class Namespace:
                     raise
                 break
             found |= {entry["path"]: for_fsspec(entry) for entry in result["entries"]} | dict.fromkeys(result["missing"])
+            found |= {path: _unloaded(path, uri) for path, uri in result.get("unloaded", {}).items()}
         return found
 
     def open_files(self, paths: Sequence[str]) -> Optional[set[str]]:
@@ -114,6 +132,11 @@ class Namespace:
         """Counts what the cluster has loaded, without a request to the store."""
         totals: Entry = self._masters.get("count", {"path": path, "skipSync": "true"}, {}, json.load)
         return totals
+
+    def was_listed(self, directory: str) -> bool:
+        """Whether the cluster has ever listed all of it. Sends no request to an object store."""
+        query = {"path": directory, "sync-interval": "-1", "load-type": "NEVER"}
+        return bool(self._masters.get("status", query, NEUTRAL, json.load)["childrenSyncedMillis"])
 
     def may_be_loaded(self, path: str) -> bool:
         """False if the cluster has no entry at this path. Sends no request to the store."""
@@ -155,7 +178,7 @@ class Namespace:
                 return self.refresh(path)
             raise
         finally:
-            self.on_change(path, False)
+            self.on_change(path)
 
     def try_refresh(self, path: str) -> None:
         """For callers whose own result does not depend on it."""
@@ -225,7 +248,7 @@ class Namespace:
             return self.change(route, path=path, parents=True, **body)
 
     def delete(self, path: str, recursive: bool) -> None:
-        """The cluster refuses to delete files that it has not loaded. A count loads the directories that were never listed."""
+        """The cluster refuses to delete files that it has not loaded, and syncs them. A count loads the unlisted directories."""
         try:
             self.change("delete", path=path, recursive=recursive)
         except OSError as error:
@@ -258,4 +281,4 @@ class Namespace:
             return done
         finally:
             for path in (*body.get("paths", ()), *(body[name] for name in ("path", "source", "destination") if name in body)):
-                self.on_change(path, route in _MAY_CHANGE_SUBTREE)
+                self.on_change(path)

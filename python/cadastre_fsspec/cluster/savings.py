@@ -11,7 +11,7 @@ from ..runtime.process import this_process
 Headers = dict[str, str]
 NEUTRAL = {"Cadastre-Balance": "neutral"}
 _MAX_LISTINGS = 100_000
-_PAGE_KEYS = 1000
+PAGE_KEYS = 1000
 # These two keep the header short.
 _MAX_REPORTED_DIRECTORIES = 8
 _MAX_REPORTED_CHARS = 100
@@ -68,8 +68,8 @@ class Savings:
 
     def add_pages(self, directory: str, children: int) -> None:
         """s3fs lists a whole directory to tell that it is one. The status has counted the first page."""
-        if children > _PAGE_KEYS and self.of_listing(directory, False) is not NEUTRAL:
-            self.add(directory, (children - 1) // _PAGE_KEYS)
+        if children > PAGE_KEYS and self.of_listing(directory, False) is not NEUTRAL:
+            self.add(directory, (children - 1) // PAGE_KEYS)
 
     def report(self) -> Headers:
         """The header that takes the noted numbers along with the next request."""

@@ -108,10 +108,10 @@ class Copier:
         in_bucket = _are_objects(entry, target, mounts) and autocommit and not exclusive
         in_bucket = in_bucket and self._drivers.share_endpoint(entry["storeUri"], mounts.uri(target))
         tagged_by_caller = "Tagging" in options
-        options, whole = self._arguments(entry, target, mounts, options, moving, uploaded=not in_bucket)
+        options, whole, size = self._arguments(entry, target, mounts, options, moving, uploaded=not in_bucket)
         moved = entry if moving else None
         if in_bucket:
-            self._writer.upload(target, lambda uri: self._copy_object(entry, uri, options, whole), moved)
+            self._writer.upload(target, lambda uri: self._copy_object(entry, size, uri, options, whole), moved)
         else:
             with self._reader.open(entry, {}, whole=True) as old:
                 with NewFile(*self._writer.open(target, exclusive, autocommit, options, moved), autocommit) as new:
@@ -123,8 +123,8 @@ class Copier:
             copy = self._namespace.status(target)
             self._reader.in_store(copy, lambda driver, path, file: restore_tags(driver, path, options["Tagging"]))
 
-    def _copy_object(self, entry: Entry, uri: str, options: Arguments, whole: bool) -> None:
-        self._reader.in_store(entry, lambda driver, path, file: copy_object(driver, path, file["size"], uri, options, whole))
+    def _copy_object(self, entry: Entry, size: int, uri: str, options: Arguments, whole: bool) -> None:
+        self._reader.in_store(entry, lambda driver, path, file: copy_object(driver, path, size, uri, options, whole))
 
     def _is_second_name(self, entry: Entry, target: str, mounts: Mounts, options: dict[str, Any]) -> bool:
         """Detects what no plan can see, such as the alias of an access point.
@@ -137,7 +137,7 @@ class Copier:
             return False
         probe = temporary_beside(target)
         twin = posixpath.join(directory, posixpath.basename(probe))
-        options, _ = self._arguments(entry, target, mounts, options, moving=False, uploaded=True)
+        options = self._arguments(entry, target, mounts, options, moving=False, uploaded=True)[0]
         try:
             NewFile(*self._writer.open(probe, False, True, options), True).commit()
             return bool(self._namespace.refresh(twin))
@@ -147,18 +147,18 @@ class Copier:
             self._namespace.try_refresh(twin)
 
     def _arguments(self, entry: Entry, target: str, mounts: Mounts, options: dict[str, Any], moving: bool,
-                   uploaded: bool) -> tuple[Arguments, bool]:
-        """Adds what one object takes over from another to the caller's options, and says whether it needs CopyObject."""
+                   uploaded: bool) -> tuple[Arguments, bool, int]:
+        """The caller's options with what one object takes over from another, whether it needs CopyObject, and its size."""
 
-        def describe(driver: Any, path: str, file: Entry) -> tuple[Arguments, bool]:
+        def describe(driver: Any, path: str, file: Entry) -> tuple[Arguments, bool, int]:
             self._namespace.savings.add(file["name"], -1)
             original = Original(driver, path)
             encryption = original.encryption(mounts.uri(target), mount_encryption(mounts.options(target)), moving)
             chosen = with_acl(driver, with_encryption(driver, options, encryption), mounts.options(target))
             kept, whole = original.properties(uploaded) if moving else ({}, False)
-            return kept | chosen, whole or original.is_small() and not options.get("preserve_etag")
+            return kept | chosen, whole or original.is_small() and not options.get("preserve_etag"), original.size
 
-        return self._reader.in_store(entry, describe) if _are_objects(entry, target, mounts) else (options, False)
+        return self._reader.in_store(entry, describe) if _are_objects(entry, target, mounts) else (options, False, 0)
 
 
 def _are_objects(entry: Entry, target: str, mounts: Mounts) -> bool:
@@ -204,7 +204,7 @@ class Mover:
             concurrently(move, list(run), self._workers if are_files else 1)
 
     def _move(self, source: str, target: str, maxdepth: Optional[int], known: Optional[Entry]) -> None:
-        entry = known or self._namespace.lookup(source) or self._namespace.refresh(source) or self._namespace.status(source)
+        entry = known or self._namespace.status(source, confirms=True)
         check_complete(entry)
         if source == target:
             return

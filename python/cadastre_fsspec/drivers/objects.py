@@ -144,12 +144,13 @@ class Original:
         bucket, _, key = path.partition("/")
         self._address = {"Bucket": bucket, "Key": key, **driver.req_kw}
         self._head = driver.call_s3("head_object", **self._address)
+        self.size: int = self._head["ContentLength"]
 
     def is_small(self) -> bool:
         """Whether s3fs would use one CopyObject, after a HEAD of its own."""
         from s3fs.core import MANAGED_COPY_THRESHOLD
 
-        return bool(self._head["ContentLength"] <= MANAGED_COPY_THRESHOLD)
+        return bool(self.size <= MANAGED_COPY_THRESHOLD)
 
     def encryption(self, destination_uri: str, of_mount: Arguments, moving: bool) -> Arguments:
         """Within its bucket, a move keeps a KMS key, as a rename does. A copy keeps it unless the mount names a key.
@@ -169,7 +170,6 @@ class Original:
         kept = self._fields(_RESET_BY_COPY_OBJECT)
         if (until := self._head.get("ObjectLockRetainUntilDate")) and until.timestamp() > time.time():  # S3 refuses a past date.
             kept |= self._fields(_RETENTION)
-        size = self._head["ContentLength"]
         if not uploaded and self.is_small():
             return kept, False
         try:
@@ -177,7 +177,7 @@ class Original:
             self._check_no_annotations()
             return kept | self._fields(_KEPT_BY_COPY_OBJECT) | self._tags(), False
         except _WouldLose as loss:
-            if size > _MAX_COPY_OBJECT_BYTES:
+            if self.size > _MAX_COPY_OBJECT_BYTES:
                 raise
             if uploaded:
                 raise _WouldLose(f"{loss}. A move with overwrite=True keeps them") from loss.__cause__

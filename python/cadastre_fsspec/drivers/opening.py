@@ -14,16 +14,18 @@ _TRUSTED_SECONDS = 1
 _MAX_REMEMBERED = 1000
 
 
-def first_span(driver: Any, path: str, size: int, options: dict[str, Any], whole: bool) -> Optional[Span]:
-    """The bytes that the reader will probably read first; None if that is unknown."""
+def first_span(driver: Any, path: str, size: Optional[int], options: dict[str, Any], whole: bool) -> Optional[Span]:
+    """The bytes that the reader will probably read first; None if that is unknown. The span allows for an object that has grown."""
     block = options.get("block_size") or driver.default_block_size
-    if not size or not isinstance(block, int):
+    if size == 0 or not isinstance(block, int):
         return None
     if whole:
-        return 0, min(size, block)
+        return 0, block
+    if size is None:
+        return None
     cache = options.get("cache_type") or getattr(driver, "default_cache_type", "")
     if size <= min(block, _MAX_WHOLE_BYTES) and cache not in _EXACT_CACHES:
-        return 0, size
+        return 0, min(block, _MAX_WHOLE_BYTES)
     # The cache `parts` has the footer already.
     return (max(0, size - _FOOTER_BYTES), size) if path.endswith(_READ_FROM_THE_END) and cache != "parts" else None
 
@@ -38,6 +40,9 @@ class RecentChecks:
         if len(self._checked) >= _MAX_REMEMBERED:
             self._checked = {}
         self._checked[uri] = time.monotonic(), version
+
+    def forget(self, uri: str) -> None:
+        self._checked.pop(uri, None)
 
     def find(self, uri: str, listed: Version) -> Optional[Version]:
         checked, version = self._checked.get(uri, (0.0, None))

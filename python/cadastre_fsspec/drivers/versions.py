@@ -41,15 +41,21 @@ class Resized(OSError):
     now: Version
 
 
-def get_listed(get: Callable[[Span], tuple[bytes, Version]], span: Span, listed: Version) -> Optional[tuple[bytes, Version]]:
-    """The result of `get`; None unless the object is the version that its entry describes."""
+def get_present(get: Callable[[Span], tuple[bytes, Version]], span: Span) -> Optional[tuple[bytes, Version]]:
+    """The result of `get`; None if the object is missing, if it ends before the span, or if its size is unknown."""
     try:
         data, version = get(span)
     except OSError as error:
         if isinstance(error, FileNotFoundError) or error_code(error) == "InvalidRange":
             return None
         raise
-    return (data, version) if version.is_listed_as(listed) else None
+    return (data, version) if version.size >= 0 else None
+
+
+def get_listed(get: Callable[[Span], tuple[bytes, Version]], span: Span, listed: Version) -> Optional[tuple[bytes, Version]]:
+    """The result of `get`; None unless the object is the version that its entry describes."""
+    part = get_present(get, span)
+    return part if part and part[1].is_listed_as(listed) else None
 
 
 class VersionFile(AbstractBufferedFile):

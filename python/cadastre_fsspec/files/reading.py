@@ -7,11 +7,12 @@ from functools import partial
 from importlib import import_module
 from typing import Any, Callable, Optional, TypeVar
 
+from ..cluster.lookups import Lookups
 from ..cluster.namespace import Entry, Namespace
 from ..drivers.kinds import is_azure, is_s3
 from ..drivers.opening import COLUMNAR, RecentChecks, first_span
 from ..drivers.stores import Drivers, is_s3fs, outside_mounts
-from ..drivers.versions import Fetched, Resized, Version, get_listed
+from ..drivers.versions import Fetched, Resized, Version, VersionFile, get_listed, get_present
 from ..errors import Unreachable
 from ..runtime.workers import concurrently
 from .links import check_target
@@ -28,14 +29,17 @@ def is_absent(entry: Entry) -> bool:
 
 
 class Reader:
-    """Reads files by the store's driver, and refreshes an entry that turns out to differ from its store."""
+    """Reads files by the store's driver, and refreshes an entry that turns out to differ from its store.
 
-    def __init__(self, namespace: Namespace, drivers: Drivers, checks_length: bool, commit_wait_seconds: float,
-                 sizes_are_cached: bool = False) -> None:
+    An `unverified` entry is on an exact path. It is only a hint: the read takes whichever version the store has.
+    """
+
+    def __init__(self, namespace: Namespace, lookups: Lookups, drivers: Drivers, checks_length: bool,
+                 commit_wait_seconds: float) -> None:
         self._namespace = namespace
+        self._lookups = lookups
         self._drivers = drivers
         self._checks_length = checks_length
-        self._sizes_are_cached = sizes_are_cached
         self._commit_wait_seconds = commit_wait_seconds
         self._recent = RecentChecks()
 
@@ -45,7 +49,40 @@ class Reader:
         Other callers may have split it by its listed size.
         """
         if not self._checks_length and is_azure(entry.get("storeUri", "")):
-            return self._open_checked(entry, options | {"may_grow": True}, whole)
+            return self._open_checked(self._loaded(entry), options | {"may_grow": True}, whole)
+        return (self._open_unverified if entry.get("unverified") else self._open_listed)(entry, options, whole)
+
+    def _loaded(self, entry: Entry) -> Entry:
+        return entry if "size" in entry else self._lookups.source(entry["name"])
+
+    def _open_unverified(self, entry: Entry, options: dict[str, Any], whole: bool) -> Any:
+        """The check is the first GET. Where that is unknown, it is a listing, the cluster's lookup, or else a HEAD."""
+        name, uri = entry["name"], entry["storeUri"]
+        if not (located := self._locate(entry, options)):
+            return self._open_checked(self._loaded(entry), options, whole)
+        protocol, driver, path = located
+        known = Version(entry.get("size", -1), self.etag(entry))
+        if not whole and self._lookups.listed.is_fresh(name) and self._recent.find(uri, known):
+            return self._open_listed(entry, options, whole)
+        if span := first_span(driver, path, options.get("size") or entry.get("size"), options, whole):
+            planned = options.get("size") or (known.size if entry.get("shown") else None)
+            if not (part := get_present(partial(protocol.get, driver, path), span)):
+                return self._open_checked(self._lookups.refreshed(name), options | {"size": planned}, whole)
+            found = part[1]
+            if "size" in entry and not found.is_listed_as(known):
+                self._namespace.try_refresh(name)
+            if self._checks_length and not whole and planned not in (None, found.size):
+                raise _replaced(entry, planned, found.size)
+            self._recent.add(uri, found)
+            return protocol.PinnedFile(driver, path, found, lambda: found, options, first=Fetched(span[0], *part))
+        if "size" in entry and name not in self._lookups.listed:
+            self._recent.forget(uri)
+            return self._open_listed(entry, options, whole)
+        entry = self._lookups.source(name) | {"shown": entry.get("shown")}
+        self._trust(entry)
+        return self._open_listed(entry, options, whole)
+
+    def _open_listed(self, entry: Entry, options: dict[str, Any], whole: bool) -> Any:
         if options.get("size") not in (None, entry["size"]) or not (located := self._locate_listed(entry, options)):
             return self._open_checked(entry, options, whole)
         protocol, driver, path, listed = located
@@ -72,13 +109,20 @@ class Reader:
 
         PyArrow tests and opens its files one at a time, and only reads them concurrently.
         """
-        if file["name"].endswith(COLUMNAR) and file.get("storeUri") and (etag := self.etag(file)):
+        if file["name"].endswith(COLUMNAR):
+            self._trust(file)
+
+    def _trust(self, file: Entry) -> None:
+        if file.get("storeUri") and (etag := self.etag(file)):
             self._recent.add(file["storeUri"], Version(file["size"], f'"{etag}"'))
 
     def _locate_listed(self, entry: Entry, options: dict[str, Any]) -> Optional[tuple[Any, Any, str, Version]]:
-        """The module that sends the GETs, the driver, its path and the entry's version, if a GET can verify that."""
-        if not (etag := self.etag(readable(entry))):
-            return None
+        """As `_locate`, with the entry's version, if a GET can verify that."""
+        located = self._locate(entry, options) if (etag := self.etag(readable(entry))) else None
+        return (*located, Version(entry["size"], etag)) if located else None
+
+    def _locate(self, entry: Entry, options: dict[str, Any]) -> Optional[tuple[Any, Any, str]]:
+        """The module that sends the GETs for an object, the driver and its path."""
         driver, path = self._drivers.locate(entry["storeUri"])
         if is_azure(entry["storeUri"]):
             protocol = import_module("..drivers.blobs", __package__)
@@ -86,7 +130,7 @@ class Reader:
             protocol = import_module("..drivers.pinned", __package__)
         else:
             return None
-        return (protocol, driver, path, Version(entry["size"], etag)) if protocol.is_supported(driver, options) else None
+        return (protocol, driver, path) if protocol.is_supported(driver, options) else None
 
     def _is_object(self, file: Entry) -> bool:
         return self._namespace.kinds.is_object(file["storeUri"])
@@ -106,6 +150,8 @@ class Reader:
             self._namespace.savings.add(file["name"], -1 if self._is_object(file) else 0)
             with ExitStack() as on_failure:
                 opened = on_failure.enter_context(driver.open(path, "rb", **options))
+                if is_s3fs(type(driver)) and opened.details["type"] == "directory":  # It would read as an empty file.
+                    raise FileNotFoundError(path)
                 size = getattr(opened, "size", None)
                 size = size if isinstance(size, int) else driver.size(path)
                 etag = opened.details.get("ETag", "").strip('"') if self.etag(file) else ""
@@ -122,7 +168,7 @@ class Reader:
 
     def _check_replaced_by_cluster(self, file: Entry) -> None:
         """Returns if this read has only raced with a writer of the cluster, as it could in the store itself."""
-        if self._sizes_are_cached:  # That write may be long past.
+        if file.get("shown"):  # That write may be long past.
             if (current := self._namespace.refresh(file["name"])) and current["size"] != file["size"]:
                 raise _replaced(file, file["size"], current["size"])
             return
@@ -152,6 +198,16 @@ class Reader:
                 self._namespace.try_refresh(file["name"])
             return data
 
+        if "size" not in entry and not options and start is None and end is None:
+            with self.open(entry, {}, whole=True) as file:
+                is_pinned = isinstance(file, VersionFile)
+                return b"".join(file.blocks(getattr(file.fs, "max_concurrency", 1)) if is_pinned else [file.read()])
+        if entry.get("unverified") and not entry.get("shown") and not options and _needs_no_size(entry, start, end):
+            driver, path = self._drivers.locate(entry["storeUri"])
+            with suppress(OSError):  # The object may be missing, or end before the range. Any other error occurs again below.
+                return bytes(driver.cat_file(path, start=start or 0, end=end))
+            entry = self._lookups.refreshed(entry["name"])
+        entry = self._loaded(entry)
         if options.get("version_id"):  # The entry describes another version.
             return bytes(self.in_driver(entry, "cat_file", start=start, end=end, **options))
         if start is None and end is None:
@@ -234,6 +290,13 @@ def readable(entry: Entry) -> Entry:
     if entry["type"] == "symlink":
         check_target(path, entry["storeUri"])
     return entry
+
+
+def _needs_no_size(file: Entry, start: Optional[int], end: Optional[int]) -> bool:
+    """Whether the store can cut this range itself. Some refuse a suffix that is longer than the object, so a known size is used."""
+    if end is None:
+        return start is not None and (start >= 0 or "size" not in file and is_s3(file["storeUri"]))
+    return 0 <= (start or 0) < end
 
 
 def _replaced(file: Entry, listed: object, actual: int) -> OSError:

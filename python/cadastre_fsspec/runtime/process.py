@@ -15,6 +15,7 @@ class Process:
     def __init__(self) -> None:
         self.lock = threading.Lock()
         self.operation_ids = OperationIds()
+        self.last_change = object()  # Replaced whenever a file system may have changed a path.
         self.routing_seed = os.urandom(8)
         self.idle_connections: dict[Any, deque[Any]] = {}
         self._loop: Optional[asyncio.AbstractEventLoop] = None

@@ -9,10 +9,11 @@ from typing import Any, Callable, Optional
 from cadastre_fsspec import CadastreFileSystem
 
 from .differences import SAME_FILE, intended_difference
-from .sequence import Argument, Call, File, Step
-from .stores import Bucket, Store, Tree
+from .sequence import Argument, Call, File, OutsideChange, Step
+from .stores import Bucket, Store, Tree, ancestors
 
 _CHANGES = ("pipe_file", "touch", "mkdir", "makedirs", "rm", "rm_file", "rmdir", "copy", "mv")
+_ALWAYS_CURRENT = ("cat_file", "ls", "find", "glob", "du")  # The others may use the status of an object from a recent listing.
 
 
 class Comparison:
@@ -22,6 +23,7 @@ class Comparison:
         self._bare, self._mounted = f"{store.root}/{name}/bare", f"{store.root}/{name}/mounted"
         self._first, self._second = (f"{mount}/{name}/mounted" for mount in mounts[:2])
         self._tree: Tree = {}
+        self._outdated: list[str] = []
 
     def run(self, steps: list[Step]) -> Optional[str]:
         """Describes the first difference."""
@@ -31,11 +33,31 @@ class Comparison:
                 self._store.add(root, file)
         self._tree = self._store.tree(self._bare)
         for step in steps:
+            if isinstance(step, OutsideChange):
+                self._change_outside(step)
             if isinstance(step, Call) and self._tree and (difference := self._compare_call(step)):
                 return difference
         return self._compare_contents()
 
+    def _change_outside(self, change: OutsideChange) -> None:
+        """Leaves out a change that would need another kind of entry to go first, or that would empty a directory."""
+        kind, directory = self._tree.get(change.path), posixpath.dirname(change.path)
+        has_sibling = any(posixpath.dirname(path) == directory for path in self._tree.keys() - {change.path})
+        if (kind not in (None, "file") or any(self._tree.get(each, "directory") != "directory" for each in ancestors(change.path))
+                or change.data is None and not (kind and has_sibling)):
+            return
+        for root in (self._bare, self._mounted):
+            if change.data is None:
+                self._store.driver.rm_file(f"{root}/{change.path}")
+            else:
+                self._store.add(root, File(change.path, change.data, ""))
+        self._counts["outside changes"] += 1
+        self._tree = self._store.tree(self._bare)
+        self._outdated += [change.path] if kind and isinstance(self._store, Bucket) else []
+
     def _compare_call(self, call: Call) -> Optional[str]:
+        while self._outdated and call.method not in _ALWAYS_CURRENT:  # As a user of s3fs must.
+            self._fs.invalidate_cache(f"{self._first}/{self._outdated.pop()}")
         paths = [_within(self._first, path) for path in call.paths]
         if call.second_mount:
             paths[-1] = _within(self._second, call.paths[-1])

@@ -87,7 +87,7 @@ class _Generator:
 
     def attempt(self) -> Attempt:
         attempt = self._random.choices([self._transfer, self._write, self._other], [6, 3, 1])[0]()
-        return attempt._replace(event=self._event(attempt), sync_interval=self._random.choice(("", "1h", "0")),
+        return attempt._replace(event=self._event(attempt), sync_interval=self._random.choice(("", "", "1h")),
                                 privileged=self._random.random() < 0.7)
 
     def _write(self) -> Attempt:

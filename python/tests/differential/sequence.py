@@ -2,7 +2,7 @@
 
 import posixpath
 import random
-from typing import Any, NamedTuple, Union
+from typing import Any, NamedTuple, Optional, Union
 
 Argument = Union[str, list[str]]
 _DIRECTORIES = ["", "", "d/", "d/", "d/d/", "d/e/", "e/", "k=a b/"]
@@ -33,7 +33,14 @@ class Call(NamedTuple):
         return [path for argument in self.paths for path in (argument if isinstance(argument, list) else [argument])]
 
 
-Step = Union[File, Call]
+class OutsideChange(NamedTuple):
+    """Another program writes a file between two calls, or deletes it if there is no data."""
+
+    path: str
+    data: Optional[bytes]
+
+
+Step = Union[File, Call, OutsideChange]
 
 
 def is_pattern(argument: Argument) -> bool:
@@ -41,9 +48,12 @@ def is_pattern(argument: Argument) -> bool:
 
 
 def generate(seed: int) -> list[Step]:
-    """Files, and then calls. The cluster has loaded only what earlier calls of the sequence have touched."""
+    """Files, and then calls and outside changes. The cluster has loaded only what earlier calls of the sequence have touched."""
     generator = _Generator(seed)
-    return [*generator.files(), *(generator.call() for _ in range(_CALLS))]
+    steps: list[Step] = [*generator.files()]
+    for _ in range(_CALLS):
+        steps += [*generator.outside_changes(), generator.call()]
+    return steps
 
 
 class _Generator:
@@ -54,6 +64,10 @@ class _Generator:
     def files(self) -> list[File]:
         paths = {self._new_file() for _ in range(8)}
         return [File(path, self._data(), self._random.choice(["private", "link", "archived", *[""] * 7])) for path in sorted(paths)]
+
+    def outside_changes(self) -> list[OutsideChange]:
+        paths = [self._random.choice([self._file, self._file, self._new_file])() for _ in range(self._random.choice([0, 0, 1, 2]))]
+        return [OutsideChange(path, self._data() if self._random.random() < 0.7 else None) for path in paths]
 
     def _data(self) -> bytes:
         """Has few sizes, so that a size does not identify a file."""

@@ -56,7 +56,7 @@ class Trial:
         if attempt.form == "contents" and not has_files(self._files, self._world.place(attempt.sources[0])):
             attempt = attempt._replace(event=None)  # The meaning of the trailing slash depends on when the directory appears.
         before, audit = self._files, Audit(self._world, attempt, self._files)
-        fresh = (attempt.sync_interval == "0" or not self._stale) and not self._abandoned
+        fresh = (attempt.sync_interval != "1h" or not self._stale) and not self._abandoned
         must_succeed = fresh and not audit.has_conflict() and attempt.method != "touch"
         call = _Call(self._world, self._fs, attempt, audit, tag, self._snapshot)
         error = call.run(isinstance(self._store, Bucket))

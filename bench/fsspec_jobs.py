@@ -48,14 +48,21 @@ class Way(NamedTuple):
 
 def way_named(name: str) -> Way:
     endpoint = os.environ["TEST_GATEWAY" if name == "gateway" else "TEST_GATEWAY_STORE"].split()[0]
-    if name in ("cadastre", "cached"):
-        fs = CadastreFileSystem(masters=os.environ["TEST_MASTERS"], use_listings_cache=name == "cached", skip_instance_cache=True)
+    if name == "cadastre":
+        fs = CadastreFileSystem(masters=os.environ["TEST_MASTERS"], skip_instance_cache=True)
         return Way(name, fs, "/lake", "cadastre:///lake", endpoint)
     return Way(name, S3FileSystem(skip_instance_cache=True) if name == "s3fs" else None, LAKE, "s3://" + LAKE, endpoint)
 
 
-def query(way: Way, tail: str) -> Any:
+def slowly(values: Any) -> Any:
+    """DuckDB calls it once for each of the 400 files."""
+    time.sleep(60 * THREADS / 400)
+    return values
+
+
+def query(way: Way, tail: str, column: str = "km") -> Any:
     database = duckdb.connect(config=DUCKDB_SETTINGS)
+    database.create_function("slowly", slowly, ["BIGINT"], "BIGINT", type="arrow", side_effects=True)
     if way.fs:
         database.register_filesystem(way.fs)
     else:
@@ -63,11 +70,15 @@ def query(way: Way, tail: str) -> Any:
         database.execute("CREATE SECRET (TYPE s3, URL_STYLE 'path', USE_SSL false, ENDPOINT ?, REGION ?, KEY_ID ?, SECRET ?)",
                          [way.s3_endpoint.removeprefix("http://"), REGION, os.environ["AWS_ACCESS_KEY_ID"],
                           os.environ["AWS_SECRET_ACCESS_KEY"]])
-    return database.sql(f"SELECT sum(km) FROM '{way.url}/{tail}").fetchone()[0]
+    return database.sql(f"SELECT sum({column}) FROM '{way.url}/{tail}").fetchone()[0]
 
 
 def duckdb_scan(way: Way) -> Any:
     return query(way, "trips/*/*.parquet'")
+
+
+def duckdb_long(way: Way) -> Any:
+    return query(way, "trips/*/*.parquet'", "slowly(km)")
 
 
 def duckdb_wide(way: Way) -> Any:
@@ -136,8 +147,8 @@ def zarr_scan(way: Way) -> Any:
     return zarr.open_array(store, mode="r")[:].sum()
 
 
-JOBS = {job.__name__: job for job in (duckdb_scan, duckdb_wide, pyarrow_scan, pyarrow_wide, dask_scan, opens, cat, pipe,
-                                      polars_scan, loader, zarr_scan)}
+JOBS = {job.__name__: job for job in (duckdb_scan, duckdb_long, duckdb_wide, pyarrow_scan, pyarrow_wide, dask_scan, opens, cat,
+                                      pipe, polars_scan, loader, zarr_scan)}
 
 
 def zarr_files() -> dict[str, bytes]:

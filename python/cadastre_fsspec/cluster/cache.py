@@ -139,7 +139,7 @@ class ListedFiles:
             return entry
         last_change, listed_until, start = this_process().last_change, self._expiry(path), time.monotonic()
         entry = self._namespace.status(path, verifies=True)
-        is_exact = entry.get("unverified", False)
+        is_exact = entry.get("exact", False)
         if is_exact and listed_until <= start:
             self._renew(path)
             if (listed_until := self._expiry(path)) > start:

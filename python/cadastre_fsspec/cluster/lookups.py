@@ -163,7 +163,7 @@ class Lookups:
 
 def _vouched(entry: Entry) -> Entry:
     """A copy without the mark `unverified`, because a listing has verified it."""
-    return {field: value for field, value in entry.items() if field != "unverified"}
+    return {field: value for field, value in entry.items() if field not in ("exact", "compared", "unverified")}
 
 
 def _or_not_found(path: str, entry: Optional[Entry]) -> Entry:

@@ -51,11 +51,11 @@ def in_batches(paths: Sequence[str]) -> Iterator[list[str]]:
 
 def _unloaded(path: str, uri: str) -> Entry:
     """Stands for an object that the cluster has not loaded, and that may not exist. It has no size."""
-    return {"name": path, "type": "file", "incomplete": False, "storeUri": uri, "unverified": True}
+    return {"name": path, "type": "file", "incomplete": False, "storeUri": uri, "exact": True, "unverified": True}
 
 
 def _read_flags(verifies: bool, confirms: bool) -> dict[str, Any]:
-    return {name: True for name, is_set in (("callerVerifies", verifies), ("confirmAbsence", confirms)) if is_set}
+    return ({"verifies": "any"} if verifies else {}) | ({"confirmAbsence": True} if confirms else {})
 
 
 class Namespace:

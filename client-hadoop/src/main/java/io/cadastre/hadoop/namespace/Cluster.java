@@ -130,7 +130,7 @@ public final class Cluster {
    */
   public Entry opening(String path) throws IOException {
     Map<String, String> parameters = planned(path);
-    parameters.put("opens", "true");
+    parameters.put("verifies", "known");
     return sourceFile(path, parameters);
   }
 

@@ -8,7 +8,6 @@ import io.cadastre.core.api.proto.CountResult;
 import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.api.proto.GetStatus;
 import io.cadastre.core.api.proto.ListRequest;
-import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.core.api.proto.ServedAt;
 import io.cadastre.core.api.proto.ShortList;
 import io.cadastre.core.api.proto.SyncOptions;
@@ -27,8 +26,6 @@ import io.cadastre.server.access.PathResolver;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.balance.ServedReads;
 import io.cadastre.server.effects.SkippedEntries;
-import io.cadastre.server.effects.WriteLeases;
-import io.cadastre.server.mount.MountFreshness;
 import io.cadastre.server.namespace.listing.ListScope;
 import io.cadastre.server.namespace.listing.ListService;
 import io.cadastre.server.namespace.listing.Listing;
@@ -39,7 +36,6 @@ import io.cadastre.server.replica.Recency;
 import io.cadastre.server.replica.ReplicaReads;
 import io.cadastre.server.sync.freshness.Freshness;
 import io.cadastre.server.sync.freshness.Query;
-import io.cadastre.server.sync.freshness.Read;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.freshness.Verdict.PathState;
 import io.cadastre.server.sync.service.SyncService;
@@ -111,88 +107,30 @@ public final class NamespaceReads {
   CompletableFuture<CallResponse.Builder> status(Call call) {
     GetStatus request = call.request().getGetStatus();
     NamespacePath path = NamespacePath.of(request.getPath());
-    if (request.getSync().getOpens()) {
-      return statusForOpen(call, path, request.getSync());
-    }
+    Reader reader =
+        (view, pass) -> CallResponse.newBuilder().setStatus(status(view, pass, path, call));
     if (!StatusSync.isRequested(request)) {
-      return status(call, path, request.getSync());
+      return read(need(call, path, SyncDepth.SELF, request.getSync()), reader);
     }
     StatusSync chosen;
     try (AppliedView view = replica.newestView()) {
       chosen = StatusSync.of(view, sync.newestFreshness().rules(), path, request);
     }
-    if (!chosen.isUnverified()) {
-      return status(call, path, chosen.options());
-    }
-    return CompletableFuture.completedFuture(chosen.options())
-        .thenCompose(options -> status(call, path, options))
-        .handle(
-            (response, failure) -> {
-              if (failure != null) {
-                throw chosen.unverified(failure);
-              }
-              response.getServedBuilder().setUnverified(true);
-              return response;
+    return CompletableFuture.completedFuture(need(call, path, SyncDepth.SELF, chosen.options()))
+        .thenCompose(
+            need ->
+                answer(
+                    need,
+                    pass -> {
+                      Optional<CallResponse.Builder> response = readNow(need, pass, reader);
+                      response.ifPresent(
+                          found -> chosen.describe(found.getServedBuilder(), pass.state() == null));
+                      return CompletableFuture.completedFuture(response);
+                    }))
+        .exceptionally(
+            failure -> {
+              throw chosen.error(failure);
             });
-  }
-
-  private CompletableFuture<CallResponse.Builder> status(
-      Call call, NamespacePath path, SyncOptions options) {
-    return read(
-        need(call, path, SyncDepth.SELF, options),
-        (view, pass) -> CallResponse.newBuilder().setStatus(status(view, pass, path, call)));
-  }
-
-  /**
-   * The caller's first request for an object shows its version, so an exact read needs no second
-   * one. Other stores have owners, and only a sync shows whether the caller may still reach a file.
-   */
-  private CompletableFuture<CallResponse.Builder> statusForOpen(
-      Call call, NamespacePath path, SyncOptions asked) {
-    Optional<Read> exact;
-    boolean callerVerifies;
-    try (AppliedView view = replica.newestView()) {
-      exact =
-          sync.freshness(null)
-              .rules()
-              .read(view, new Query(path, SyncDepth.SELF, asked))
-              .filter(read -> read.interval() == MountFreshness.EXACT);
-      callerVerifies =
-          exact.filter(NamespaceReads::isKnownObject).isPresent()
-              && !WriteLeases.isHeld(view, path);
-    }
-    // If the entry has gone by the time of the read, the load type makes the master look it up.
-    SyncOptions options =
-        callerVerifies
-            ? asked.toBuilder()
-                .setIntervalMillis(MountFreshness.UNLIMITED)
-                .setLoadType(LoadType.ALWAYS)
-                .clearFreshTables()
-                .clearReadsSplit()
-                .build()
-            : asked;
-    ReadNeed need = need(call, path, SyncDepth.SELF, options);
-    Reader reader =
-        (view, pass) -> CallResponse.newBuilder().setStatus(status(view, pass, path, call));
-    return answer(
-        need,
-        pass -> {
-          Optional<CallResponse.Builder> response = readNow(need, pass, reader);
-          response.ifPresent(
-              found ->
-                  found
-                      .getServedBuilder()
-                      .setExact(exact.isPresent())
-                      .setCompared(pass.state() == null));
-          return CompletableFuture.completedFuture(response);
-        });
-  }
-
-  private static boolean isKnownObject(Read read) {
-    return read.mount().mount().isBucket()
-        && read.exists()
-        && !read.isDirectory()
-        && !read.target().body().getIncomplete();
   }
 
   CompletableFuture<CallResponse.Builder> exists(Call call) {

@@ -2,74 +2,96 @@ package io.cadastre.server.namespace;
 
 import io.cadastre.core.api.ErrorInfos;
 import io.cadastre.core.api.proto.GetStatus;
+import io.cadastre.core.api.proto.GetStatus.Verifies;
 import io.cadastre.core.api.proto.LoadType;
+import io.cadastre.core.api.proto.ServedAt;
 import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountPoint;
-import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.server.access.Resolution;
+import io.cadastre.server.effects.WriteLeases;
 import io.cadastre.server.mount.MountFreshness;
 import io.cadastre.server.mount.NameStates;
+import io.cadastre.server.sync.freshness.Query;
+import io.cadastre.server.sync.freshness.Read;
+import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.freshness.SyncRules;
 import io.cadastre.server.transaction.MetadataExceptions;
-import java.util.Optional;
 
 /**
  * The sync of a status whose caller is about to read the file from its store. On an exact path, the
  * caller's own request can replace the master's lookup. A client cannot decide that, because it
  * does not know which paths are exact.
  *
+ * @param exact whether no read of the path is answered from a cache
  * @param unverifiedUri the location that the caller must verify; empty if the master does
  */
-record StatusSync(SyncOptions options, String unverifiedUri) {
+record StatusSync(SyncOptions options, boolean exact, String unverifiedUri) {
   static boolean isRequested(GetStatus request) {
-    return request.getCallerVerifies() || request.getConfirmAbsence();
+    return request.getVerifies() != Verifies.NOTHING || request.getConfirmAbsence();
   }
 
   /** Sends no request to a store. The view may be older than that of the read. */
   static StatusSync of(AppliedView view, SyncRules rules, NamespacePath path, GetStatus request) {
     SyncOptions options = request.getSync();
-    Optional<MountResolution> found = view.mounts().resolve(path);
-    if (found.isEmpty()) {
-      return new StatusSync(options, "");
+    Read read = rules.read(view, new Query(path, SyncDepth.SELF, options)).orElse(null);
+    if (read == null) {
+      return new StatusSync(options, false, "");
     }
-    MountPoint mount = found.get().mount();
-    Optional<Resolution> target = rules.resolve(view, path);
-    if (request.getCallerVerifies()
-        && mount.isBucket()
-        && !mount.inactive()
-        && target.filter(StatusSync::mayBeObject).isPresent()
-        && rules.choices().choice(view, mount, path, options).isExact()
-        && !NameStates.of(mount).excludes(found.get().relativePath())) {
+    boolean exact = read.interval() == MountFreshness.EXACT;
+    if (exact && isVerified(read, request.getVerifies()) && !WriteLeases.isHeld(view, path)) {
+      // If a known object has gone by the time of the read, ALWAYS makes the master look it up.
+      LoadType load =
+          request.getVerifies() == Verifies.ANY_OBJECT ? LoadType.NEVER : LoadType.ALWAYS;
       SyncOptions loaded =
           options.toBuilder()
               .setIntervalMillis(MountFreshness.UNLIMITED)
-              .setLoadType(LoadType.NEVER)
+              .setLoadType(load)
               .clearFreshTables()
+              .clearReadsSplit()
               .build();
-      return new StatusSync(loaded, found.get().storeUri());
+      return new StatusSync(loaded, true, read.mount().storeUri());
     }
-    if (request.getConfirmAbsence() && target.filter(Resolution::exists).isEmpty()) {
+    if (request.getConfirmAbsence() && !read.exists()) {
       options = options.toBuilder().setIntervalMillis(MountFreshness.EXACT).build();
     }
-    return new StatusSync(options, "");
+    return new StatusSync(options, exact, "");
   }
 
-  private static boolean mayBeObject(Resolution target) {
-    return !target.exists() || (!target.isDirectory() && !target.body().getIncomplete());
+  /** Other stores have owners, and only a sync shows whether the caller may still reach a file. */
+  private static boolean isVerified(Read read, Verifies verifies) {
+    MountPoint mount = read.mount().mount();
+    if (verifies == Verifies.NOTHING
+        || !mount.isBucket()
+        || mount.inactive()
+        || read.target() == null
+        || NameStates.of(mount).excludes(read.mount().relativePath())) {
+      return false;
+    }
+    return read.exists()
+        ? !read.isDirectory() && !read.target().body().getIncomplete()
+        : verifies == Verifies.ANY_OBJECT;
   }
 
-  boolean isUnverified() {
+  /**
+   * @param compared whether the call has synced the path
+   */
+  void describe(ServedAt.Builder served, boolean compared) {
+    served.setExact(exact).setCompared(compared).setUnverified(isUnverified() && !compared);
+  }
+
+  private boolean isUnverified() {
     return !unverifiedUri.isEmpty();
   }
 
   /** Marks an absence that the store has not confirmed. */
-  MetadataException unverified(Throwable failure) {
+  MetadataException error(Throwable failure) {
     MetadataException error = MetadataExceptions.unwrap(failure);
     return error.code() == ErrorCode.NOT_FOUND
+            && isUnverified()
+            && options.getLoadType() == LoadType.NEVER
         ? error.with(ErrorInfos.UNLOADED, unverifiedUri)
         : error;
   }

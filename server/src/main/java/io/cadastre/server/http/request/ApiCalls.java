@@ -224,6 +224,12 @@ public final class ApiCalls {
     if (served.getSkippedEntries() > 0) {
       json.put("skippedEntries", served.getSkippedEntries());
     }
+    if (served.getExact()) {
+      json.put("exact", true);
+    }
+    if (served.getCompared()) {
+      json.put("compared", true);
+    }
     if (served.getUnverified()) {
       json.put("unverified", true);
     }

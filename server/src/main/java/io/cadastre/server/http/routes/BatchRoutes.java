@@ -38,7 +38,7 @@ final class BatchRoutes {
           .optional(
               "unloaded",
               STRING_MAP,
-              "Only with `callerVerifies`: the store URI of each path that the namespace lacks"
+              "Only with `verifies=any`: the store URI of each path that the namespace lacks"
                   + " and the store may have.");
   private static final Schema DONE =
       Schema.object("BatchDone", "The result of a change of many files.")
@@ -56,8 +56,7 @@ final class BatchRoutes {
         Route.post(
                 "/v1/batch/status",
                 "Looks up each path as `/v1/status` does. It changes nothing, and needs no operation id.",
-                ReadFields.after(
-                    PATHS, StatusResource.CALLER_VERIFIES, StatusResource.CONFIRM_ABSENCE),
+                ReadFields.after(PATHS, StatusResource.VERIFIES, StatusResource.CONFIRM_ABSENCE),
                 exchange -> new StatusBatch(calls, exchange).start())
             .returns(STATUSES)
             .example(EXAMPLE, "{\"entries\":[],\"missing\":[\"/data/a.csv\",\"/data/b.csv\"]}\n"),

@@ -43,16 +43,11 @@ final class FileRoutes {
                     "Fails with PERMISSION_DENIED unless the caller has these rights on the entry, such"
                         + " as `rw` or `r-x`."),
                 optional(
-                    "opens",
-                    Field.Type.FLAG,
-                    "The caller opens the file next, and verifies the entry in the store. On an exact"
-                        + " mount, the master then sends no request for a known object."),
-                optional(
                     "readsSplit",
                     Field.Type.FLAG,
                     "The caller reads a part of the file, as planned from a listing. Fails with"
                         + " OUT_OF_SYNC if that listing was stale."),
-                StatusResource.CALLER_VERIFIES,
+                StatusResource.VERIFIES,
                 StatusResource.CONFIRM_ABSENCE),
             new StatusResource(sources.calls(), calls))
         .returns(FileSchemas.STATUS)

@@ -22,15 +22,16 @@ final class FileSchemas {
       Schema.object("Status", "The entry at a path.")
           .including(ENTRY)
           .including(CommonSchemas.READ_INFO)
-          .optional("exact", BOOLEAN, "With `opens`: true if the sync interval of the path is 0.")
+          .optional(
+              "exact", BOOLEAN, "With `verifies`: true if the sync interval of the path is 0.")
           .optional(
               "compared",
               BOOLEAN,
-              "With `opens`: true if this call has compared the path with its store.")
+              "With `verifies`: true if this call has compared the path with its store.")
           .optional(
               "unverified",
               BOOLEAN,
-              "Only with `callerVerifies`: true if the entry was not compared with the store.");
+              "With `verifies`: true if the entry was not compared with the store.");
 
   static final Schema LIST_END =
       Schema.object("ListEnd", "The last line of a complete listing.")

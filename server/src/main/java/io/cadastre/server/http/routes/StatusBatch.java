@@ -63,7 +63,10 @@ final class StatusBatch {
     if (open == 0) {
       Json result = Json.object().put("entries", entries).put("missing", missing);
       exchange.answer(
-          HttpStatus.OK, options.getCallerVerifies() ? result.put("unloaded", unloaded) : result);
+          HttpStatus.OK,
+          options.getVerifies() == GetStatus.Verifies.ANY_OBJECT
+              ? result.put("unloaded", unloaded)
+              : result);
     }
   }
 

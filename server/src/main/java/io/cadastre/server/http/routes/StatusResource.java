@@ -22,13 +22,14 @@ import io.cadastre.server.http.request.Route;
 
 /** All that is known of a path. */
 final class StatusResource implements Route.Resource {
-  static final Field CALLER_VERIFIES =
+  static final Field VERIFIES =
       Field.optional(
-          "callerVerifies",
-          Field.Type.FLAG,
-          "The caller verifies an object with its own request to the store. An exact path in an"
-              + " object store is then not synced, unless it is a known directory. The status has"
-              + " `unverified`, or NOT_FOUND has the store URI as its context `unloaded`.");
+          "verifies",
+          Field.Type.TEXT,
+          "The objects that the caller verifies with its own request to the store: `known` or"
+              + " `any`. An exact path in an object store is not synced if it is one of them. The"
+              + " status then has `unverified`, or NOT_FOUND has the store URI as its context"
+              + " `unloaded`.");
   static final Field CONFIRM_ABSENCE =
       Field.optional(
           "confirmAbsence",
@@ -52,10 +53,7 @@ final class StatusResource implements Route.Resource {
   public void answer(ApiExchange exchange) {
     String path = exchange.arguments().path("path").toString();
     GetStatus.Builder status = options(exchange).setPath(path);
-    status
-        .getSyncBuilder()
-        .setOpens(exchange.arguments().flag("opens"))
-        .setReadsSplit(exchange.arguments().flag("readsSplit"));
+    status.getSyncBuilder().setReadsSplit(exchange.arguments().flag("readsSplit"));
     CallRequest.Builder request = CallRequest.newBuilder().setGetStatus(status);
     if (!exchange.arguments().has("access")) {
       calls.read(exchange, request, response -> send(exchange, path, response));
@@ -83,8 +81,19 @@ final class StatusResource implements Route.Resource {
   static GetStatus.Builder options(ApiExchange exchange) {
     return GetStatus.newBuilder()
         .setSync(ReadFields.sync(exchange))
-        .setCallerVerifies(exchange.arguments().flag(CALLER_VERIFIES.name()))
+        .setVerifies(verifies(exchange))
         .setConfirmAbsence(exchange.arguments().flag(CONFIRM_ABSENCE.name()));
+  }
+
+  private static GetStatus.Verifies verifies(ApiExchange exchange) {
+    if (!exchange.arguments().has(VERIFIES.name())) {
+      return GetStatus.Verifies.NOTHING;
+    }
+    return switch (exchange.arguments().text(VERIFIES.name())) {
+      case "known" -> GetStatus.Verifies.KNOWN_OBJECT;
+      case "any" -> GetStatus.Verifies.ANY_OBJECT;
+      default -> throw MetadataException.invalid(VERIFIES.name(), "expected known or any");
+    };
   }
 
   private static int rights(String letters) {
@@ -107,12 +116,6 @@ final class StatusResource implements Route.Resource {
       return;
     }
     Json served = ApiCalls.served(Json.object(), response.getServed());
-    if (response.getServed().getExact()) {
-      served.put("exact", true);
-    }
-    if (response.getServed().getCompared()) {
-      served.put("compared", true);
-    }
     exchange.answer(HttpStatus.OK, LINES.get().line(response.getStatus(), path, served));
   }
 }

@@ -98,9 +98,9 @@ public final class Cluster {
   }
 
   /**
-   * The status of a path whose contents the caller needs. With the load type ALWAYS, the master
-   * looks a missing path up in the store exactly once, whether or not a sync is due. A known path
-   * costs no more than in {@link #status}.
+   * The status of a path whose contents the caller needs. The master looks a missing path up in the
+   * store exactly once, whether or not a sync is due. A known path costs no more than in {@link
+   * #status}.
    */
   public Entry source(String path) throws IOException {
     return source(path, reading(path));
@@ -110,7 +110,7 @@ public final class Cluster {
     if (!checksAbsence) {
       return auxiliaryStatus(parameters);
     }
-    parameters.put("load-type", "ALWAYS");
+    parameters.put("confirmAbsence", "true");
     return verifyingConflict(path, () -> auxiliaryStatus(parameters));
   }
 

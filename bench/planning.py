@@ -209,7 +209,8 @@ def main() -> None:
     parser.add_argument("--only-clients", default="", help="a regular expression for 'FAMILY NAME'")
     parser.add_argument("--chart", type=Path, help="the SVG file to write")
     options = parser.parse_args()
-    cases = [(call, state) for call in CALLS for state in (NOT_LOADED, EXACT, DUE, FRESH) if re.search(options.only, f"{call}, {state}")]
+    states = NOT_LOADED, EXACT, DUE, FRESH
+    cases = [(call, state) for call in CALLS for state in states if re.search(options.only, f"{call}, {state}")]
     benchmark = Benchmark(options)
     if not cases or not benchmark.clients:
         sys.exit("No case or no client matches. A case is such as 'table, fresh', and a client such as 'Hadoop s3a'.")

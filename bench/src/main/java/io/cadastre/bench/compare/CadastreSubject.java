@@ -1,6 +1,5 @@
 package io.cadastre.bench.compare;
 
-import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.bench.BenchSession;
 import io.cadastre.bench.cluster.ProcessCluster;
 import io.cadastre.bench.compare.Request.Kind;
@@ -19,6 +18,7 @@ import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MountOptions;
 import io.cadastre.client.Operation;
 import io.cadastre.client.ReadOptions;
+import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.MasterJvm;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -85,7 +85,8 @@ public class CadastreSubject implements Subject {
     MountOptions options = MountOptions.DEFAULT.withWritable(place == Place.WRITABLE_MOUNT);
     client.mount(place.root(), store.toUri().toString(), options);
     // As Alluxio does by default.
-    client.setPolicy(place.root(), Map.of(ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL.name(), "-1"));
+    client.setPolicy(
+        place.root(), Map.of(ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL.name(), "-1"));
     client.loadMetadata(place.root(), LoadOptions.DEFAULT.withRecursive(true), progress -> {});
   }
 

@@ -1,7 +1,5 @@
 package io.cadastre.bench.proof;
 
-import io.cadastre.core.config.ConfigKeys;
-import java.util.Map;
 import io.cadastre.bench.BenchSession;
 import io.cadastre.bench.cluster.ProcessCluster;
 import io.cadastre.bench.load.AsyncLoad;
@@ -16,12 +14,14 @@ import io.cadastre.client.MountOptions;
 import io.cadastre.client.Operation;
 import io.cadastre.client.ReadOptions;
 import io.cadastre.core.api.proto.LoadMetadataProgress;
+import io.cadastre.core.config.ConfigKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;

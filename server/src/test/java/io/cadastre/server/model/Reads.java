@@ -171,8 +171,12 @@ final class Reads {
       comparison.of(step).isExactly(step.path(), wanted, found.values().iterator().next());
       return;
     }
-    comparison.of(step).isExactly(
-        "listing of " + step.path(), Comparison.expected(step.path(), wanted, recursive), found);
+    comparison
+        .of(step)
+        .isExactly(
+            "listing of " + step.path(),
+            Comparison.expected(step.path(), wanted, recursive),
+            found);
     found.forEach(
         (path, entry) -> {
           if (entry.hasTotals()) {

@@ -115,7 +115,8 @@ class AzureMountTest {
     blobs.deleteContainer(container);
     assertThatThrownBy(() -> currentPaths(client))
         .hasMessageContaining("the container does not exist");
-    ListOptions loaded = ListOptions.DEFAULT.withRead(ReadOptions.DEFAULT.withSyncIntervalMillis(-1));
+    ListOptions loaded =
+        ListOptions.DEFAULT.withRead(ReadOptions.DEFAULT.withSyncIntervalMillis(-1));
     assertThat(paths(client, "/m", loaded)).containsExactlyInAnyOrderElementsOf(all);
   }
 

@@ -93,7 +93,8 @@ class MountMigrationTest {
   @Test
   void theMountIsLoadedAgainWithoutAnyRead() {
     try (TestMaster master =
-        TestMaster.in(directory).caching()
+        TestMaster.in(directory)
+            .caching()
             .withInMemoryJournal()
             .with("cadastre.master.metadata.sync.invalidated.rate", "50")
             .start()) {
@@ -145,7 +146,11 @@ class MountMigrationTest {
   /** A member that does not respond may run the earlier release, which needs the old identity. */
   @Test
   void theIdentityStaysUntilAllMembersRunThisVersion() {
-    try (MasterCluster cluster = new MasterCluster(directory, PlantedBug.NONE, Map.of("cadastre.user.file.metadata.sync.interval", "-1"));
+    try (MasterCluster cluster =
+            new MasterCluster(
+                directory,
+                PlantedBug.NONE,
+                Map.of("cadastre.user.file.metadata.sync.interval", "-1"));
         MetadataClient client = cluster.client()) {
       loadIncompletely(client);
       int leader = cluster.leader();

@@ -28,7 +28,8 @@ class S3OddKeysTest {
   @Test
   void filesThatAreGoneGoAndNothingIsListedAgainOnAMountThatCaches() {
     try (S3StoreFixture bucket = new S3StoreFixture(directory.resolve("secrets"));
-        TestMaster master = TestMaster.in(directory.resolve("master")).caching().withHttp().start()) {
+        TestMaster master =
+            TestMaster.in(directory.resolve("master")).caching().withHttp().start()) {
       for (String key : new String[] {"d/a", "d/b", "d/c", "d/same", "d/same/x", "e/f"}) {
         bucket.write(key, 1);
       }

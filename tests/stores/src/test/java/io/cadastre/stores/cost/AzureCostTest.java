@@ -73,7 +73,8 @@ abstract class AzureCostTest {
     properties.put("azure.request.timeout", "5m");
     options = MountOptions.DEFAULT.withProperties(properties);
     master =
-        TestMaster.in(directory.resolve("master")).caching()
+        TestMaster.in(directory.resolve("master"))
+            .caching()
             .withInMemoryJournal()
             .withClusterTime(time)
             .withHttp()

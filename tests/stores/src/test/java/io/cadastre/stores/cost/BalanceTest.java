@@ -112,7 +112,8 @@ class BalanceTest {
 
   @ParameterizedTest(name = "interval {0}")
   @CsvSource({"-1, 1.0", "0, 1.1"})
-  void aCommitSendsAboutTheRequestsOfS3aAndTheBalanceShowsHowMany(String interval, double maxRatio) throws Exception {
+  void aCommitSendsAboutTheRequestsOfS3aAndTheBalanceShowsHowMany(String interval, double maxRatio)
+      throws Exception {
     bucket.write("tables/other", new byte[] {1});
     try (MemoryS3 server = new MemoryS3(bucket);
         TestMaster master = TestMaster.in(directory).withHttp().start()) {

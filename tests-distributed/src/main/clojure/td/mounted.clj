@@ -128,6 +128,12 @@
   (.mount admin mount-point (str "file://" (.getAbsolutePath (directory test))) (.withWritable MountOptions/DEFAULT true))
   (forced-load admin))
 
+(defn mount-as-sole-writer!
+  "As `mount!`, with the interval -1. The model replays only the clients' changes, so no read may sync."
+  [{:keys [^MetadataClient admin] :as test} paths]
+  (mount! test paths)
+  (.setPolicy admin mount-point {"cadastre.user.file.metadata.sync.interval" "-1"}))
+
 (defn- forced-load-updates
   "The paths that a forced load would update; it changes nothing."
   [^MetadataClient c]

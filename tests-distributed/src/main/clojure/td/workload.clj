@@ -117,7 +117,7 @@
 
 (defn mounted []
   {:client (mounted/mounted-client {:retries? true :timeout-ms patience-ms})
-   :before #(mounted/mount! % regions)
+   :before #(mounted/mount-as-sole-writer! % regions)
    :load (gen/each-thread (mapcat file-steps (range)))
    :final (cons {:f :list :value {:path "/" :recursive? true}}
                 (map (fn [path] {:f :stat :value {:path path}}) ["/" mounted/mount-point tree incoming unique]))
@@ -143,7 +143,7 @@
   [mount-writers]
   (let [mount-writer? #(and (number? %) (< % mount-writers))]
     (-> (mixed)
-        (assoc :before #(mounted/mount! % [tree unique])
+        (assoc :before #(mounted/mount-as-sole-writer! % [tree unique])
                :load (gen/any (gen/on-threads mount-writer? (gen/stagger 1/15 directory-on-mount))
                               (gen/on-threads (complement mount-writer?) (gen/stagger 1/50 mixed-load)))
                :paced? true)

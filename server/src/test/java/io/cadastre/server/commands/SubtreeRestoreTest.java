@@ -14,9 +14,11 @@ import io.cadastre.client.LoadOptions;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MountOptions;
 import io.cadastre.client.Operation;
+import io.cadastre.client.ReadOptions;
 import io.cadastre.core.api.proto.CountResult;
 import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.api.proto.LoadTask;
+import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.core.api.proto.PathPolicy;
 import io.cadastre.core.api.proto.Policies;
 import io.cadastre.core.api.proto.RestoreEntries;
@@ -396,7 +398,12 @@ class SubtreeRestoreTest {
     assertThat(said.out())
         .contains("missing in store: /m/d/deleted", "unreadable in store: /m/d/denied");
     assertThat(storeChanges()).isEqualTo(changes);
-    assertThat(status("/m/d").getChildCount()).isOne();
+    assertThat(
+            admin
+                .count("/m/d", ReadOptions.DEFAULT.withLoadType(LoadType.NEVER))
+                .value()
+                .getFiles())
+        .isOne();
     assertThat(status("/m/d/forgotten").getXattrsCount()).isOne();
   }
 

@@ -245,7 +245,7 @@ final class FamiliarCommandsTest extends CommandsAgainstMaster {
     assertThat(below("/unseen")).containsExactly("/unseen/d");
     Files.createFile(store.resolve("d/new"));
 
-    tryFs("rm", "-R", "/unseen/d").refuses(4, "load-metadata -R -F", "hint=pass --unchecked");
+    tryFs("rm", "-R", "/unseen/d").refuses(4, "try again", "hint=pass --unchecked");
   }
 
   @Test

@@ -59,7 +59,7 @@ final class FullMaster {
 
   public static void main(String[] arguments) throws IOException, InterruptedException {
     try (MemoryS3 s3 = new MemoryS3(new MemoryBucket());
-        TestMaster master = TestMaster.in(Path.of(arguments[0])).withRatis().withHttp();
+        TestMaster master = TestMaster.in(Path.of(arguments[0])).caching().withRatis().withHttp();
         WaitingRequests requests = new WaitingRequests(master)) {
       master.start();
       requests.mount(s3);

@@ -60,12 +60,7 @@ class TwoClustersTest {
             .caching()
             .with("cadastre.master.ufs.events.gap.pause", "100ms")
             .start();
-    paris =
-        TestMaster.in(directory.resolve("paris"))
-            .caching()
-            .with("cadastre.master.cross.cluster.silence", "1s")
-            .withHttp()
-            .start();
+    paris = TestMaster.in(directory.resolve("paris")).caching().withHttp().start();
     london.client().mount("/data", store.uri(), MountOptions.DEFAULT.withWritable(true));
     paris.client().mount("/lake", store.uri(), MountOptions.DEFAULT.withWritable(true));
   }
@@ -99,6 +94,11 @@ class TwoClustersTest {
     await().until(() -> state(paris).equals("CONNECTED"));
     await().until(() -> state(london).equals("CONNECTED"));
     await().until(() -> !isLondonMissed());
+  }
+
+  /** Only for tests that wait for a silence, because a stall of this machine then is one too. */
+  private void shortenSilence() {
+    paris.with("cadastre.master.cross.cluster.silence", "1s").restart();
   }
 
   private boolean isLondonMissed() {
@@ -329,6 +329,7 @@ class TwoClustersTest {
 
   @Test
   void answersSayThatTheOtherIsOutOfContact() {
+    shortenSilence();
     paris.client().setPolicy("/lake", Map.of("cadastre.user.file.metadata.sync.interval", "1h"));
     joinBoth();
     write("file", 1);
@@ -352,6 +353,7 @@ class TwoClustersTest {
 
   @Test
   void aMountThatNeverExpiresIsExactWhileTheOtherIsOutOfContact() {
+    shortenSilence();
     store.write("file", 1);
     assertThat(size("file")).isEqualTo(1);
     store.write("file", 2);

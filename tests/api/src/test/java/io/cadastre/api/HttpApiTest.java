@@ -62,6 +62,7 @@ class HttpApiTest {
             "FeedPage.staleReason",
             "ListEnd.staleReason",
             "Status.staleReason",
+            "Status.unverified",
             "Count.skippedEntries",
             "FeedPage.skippedEntries",
             "ListEnd.skippedEntries",

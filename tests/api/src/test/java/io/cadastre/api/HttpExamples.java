@@ -70,7 +70,8 @@ final class HttpExamples {
   }
 
   private void feeds() throws Exception {
-    get("/v1/status?path=/m/f&syncInterval=0");
+    get("/v1/status?path=/m/f&syncInterval=0&verifies=known");
+    post("/v1/batch/status", "{'paths':['/m/f'],'verifies':'any'}");
     // Only the feed of a mount that never expires has a notice.
     post(
         "/v1/policies",

@@ -10,6 +10,7 @@ import io.cadastre.client.DirectoryOptions;
 import io.cadastre.client.FeedIterator;
 import io.cadastre.client.FeedOptions;
 import io.cadastre.client.FileOptions;
+import io.cadastre.client.LoadOptions;
 import io.cadastre.client.MountOptions;
 import io.cadastre.client.ReadOptions;
 import io.cadastre.core.api.FeedStart;
@@ -106,6 +107,13 @@ class TwoClustersTest {
     return !paris.client().exists("/lake", known).served().staleReason().isEmpty();
   }
 
+  /** A join invalidates the mount, and its background sync could otherwise run at any time. */
+  private void syncAfterJoin() {
+    awaitLondon();
+    paris.client().loadMetadata("/lake", LoadOptions.DEFAULT.withRecursive(true), progress -> {});
+    await().until(() -> paris.marksWaiting() == 0);
+  }
+
   private void write(String path, long size) {
     london.client().createFile("/data/" + path, FileOptions.DEFAULT.withParents(true));
     store.write(path, size);
@@ -126,6 +134,7 @@ class TwoClustersTest {
   void whatOneChangesTheOtherShowsAndNothingElseIsAskedFor() {
     write("a/file", 1);
     joinBoth();
+    syncAfterJoin();
     assertThat(size("a/file")).isEqualTo(1);
     assertThat(size("a/new")).isEqualTo(-1);
     for (StoreOperation operation : List.of(StoreOperation.STATUS, StoreOperation.LIST)) {
@@ -230,7 +239,7 @@ class TwoClustersTest {
                 .withProperties(Map.of(MemoryUnderFileSystemFactory.EVENTS, "true")));
     await().until(() -> londonsGaps() == 1);
     joinBoth();
-    awaitLondon();
+    syncAfterJoin();
     assertThat(size("a/file")).isEqualTo(1);
 
     store.write("a/file", 2);

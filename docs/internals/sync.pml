@@ -37,7 +37,7 @@
  *   LISTED_EVIDENCE      JOB       A listing that finds a new _SUCCESS invalidates the listing too.
  *
  * Each statement, or atomic block, is one step, and any other process may run between two steps. So the store answers at any time
- * after a request, and the response arrives at any time after that. Failovers, clocks, and the mass-delete guard are not modeled.
+ * after a request, and the response arrives at any time after that. Failovers and clocks are not modeled.
  */
 
 #ifndef WITHOUT

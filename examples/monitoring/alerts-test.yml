@@ -272,13 +272,11 @@ tests:
           - {value: 1, labels: '{alertname="CadastreBackupOverdue",job="cadastre"}'}
       - {expr: *firing, eval_time: 80m, exp_samples: [{value: 1, labels: '{alertname="CadastreArchiveGap",job="cadastre"}'}]}
 
-  - name: failing stores; every master reports the guard, and a former leader keeps an open breaker
+  - name: failing stores; a former leader keeps an open breaker
     interval: 1m
     input_series:
       - *up
       - *leader
-      - {series: 'cadastre_sync_guarded_mounts{job="cadastre",instance="a"}', values: 1x20}
-      - {series: 'cadastre_sync_guarded_mounts{job="cadastre",instance="b"}', values: 1x20}
       - {series: 'cadastre_events_failing{job="cadastre",instance="a"}', values: 1x20}
       - {series: 'cadastre_sync_schedule_late_seconds{job="cadastre",instance="a"}', values: 0+60x20}
       - {series: 'cadastre_intents_unsettled{job="cadastre",instance="a"}', values: 1x20}
@@ -290,7 +288,6 @@ tests:
       - expr: *firing
         eval_time: 20m
         exp_samples:
-          - {value: 1, labels: '{alertname="CadastreDeletesHeldBack",job="cadastre"}'}
           - {value: 1, labels: '{alertname="CadastreEventsFailing",job="cadastre"}'}
           - {value: 1, labels: '{alertname="CadastreScheduleLate",job="cadastre"}'}
           - {value: 1, labels: '{alertname="CadastreStoreDown",job="cadastre",mount="/lake"}'}

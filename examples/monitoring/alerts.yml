@@ -256,13 +256,6 @@ groups:
 
   - name: cadastre-stores
     rules:
-      - alert: CadastreDeletesHeldBack
-        expr: max by (job) (cadastre_sync_guarded_mounts) > 0
-        labels: {severity: warning}
-        annotations:
-          summary: "{{ $labels.job }}: the mass-delete guard holds back deletes on {{ $value }} of the mounts."
-          runbook: docs/operating/alerts.md#cadastredeletesheldback
-
       - alert: CadastreEventsFailing
         expr: max by (job) (cadastre_events_failing) > 0
         for: 1m

@@ -265,7 +265,7 @@ class Reader:
             try:
                 return attempt(*self._drivers.locate(readable(entry)["storeUri"]), entry)
             except (FileNotFoundError, NotADirectoryError) as error:
-                # With a stale reason, the masters miss the file too, and only a guard keeps its entry.
+                # With a stale reason, the masters could not confirm that the file exists.
                 if is_absent(entry) or not (refreshed := self._namespace.refresh(entry["name"])) or refreshed.get("staleReason"):
                     raise
                 missing, unchanged, entry = error, refreshed["changeIndex"] == entry.get("changeIndex"), refreshed

@@ -32,8 +32,8 @@ monitoring:
 config:
   cadastre.security.oidc.issuer: https://login.example.com
   cadastre.security.oidc.audience: cadastre
-  cadastre.master.metadata.sync.delete.guard.count: 2000000
-  cadastre.master.metadata.sync.delete.guard.share: 0.25
+  cadastre.master.metadata.sync.deletes.in.memory: 2000000
+  cadastre.master.metadata.sync.rest: 0.25
   cadastre.master.journal.format.raise: false
 serviceAccount:
   annotations:

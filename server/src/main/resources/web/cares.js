@@ -45,9 +45,6 @@ function ofMount(mount) {
   const path = quoted(mount.path);
   const kind = mount.condition.split(':')[0];
   const text = mount.condition.includes(mount.path) ? mount.condition : `${mount.path}: ${mount.condition}`;
-  if (kind === 'GUARDED') {
-    return { bad: true, text: `${text}. The mass-delete guard is blocking deletions. If the files were deleted on purpose, run:`, command: `cadastre fs load-metadata -R --override-guard ${path}` };
-  }
   if (kind === 'INACTIVE') {
     return { text, command: `cadastre fs update-mount --activate ${path}` };
   }
@@ -56,7 +53,7 @@ function ofMount(mount) {
 
 function ofLoads(loads) {
   const failed = loads.loads
-    .filter((load) => load.endedMillis && ['FAILED', 'GUARDED'].includes(load.state) && load.taskId)
+    .filter((load) => load.endedMillis && load.state === 'FAILED' && load.taskId)
     .slice(0, 3)
     .map((load) => ({ text: `${taskName(load)} ${load.taskId} of ${load.path} ended with ${load.state}: ${load.error?.message ?? load.condition ?? ''}`, command: `cadastre fs sync-status ${load.taskId}` }));
   const late = loads.schedules

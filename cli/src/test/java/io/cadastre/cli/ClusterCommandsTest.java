@@ -664,18 +664,13 @@ final class ClusterCommandsTest {
   }
 
   @Test
-  void aHeldDeleteIsNoSuccess() {
+  void aDryRunPrintsItsDifferences() {
     master.progress.add(
-        LoadMetadataProgress.newBuilder()
-            .setFinished(true)
-            .setCondition("GUARDED")
-            .addDifferences("delete /a/b")
-            .build());
+        LoadMetadataProgress.newBuilder().setFinished(true).addDifferences("delete /a/b").build());
 
     Result result = cli.run("fs", "loadMetadata", "-R", "-F", "--dry-run", "/a");
 
-    assertThat(result.exit()).isEqualTo(7);
-    assertThat(result.err()).contains("--override-guard");
+    assertThat(result.exit()).isZero();
     assertThat(result.out())
         .startsWith("delete /a/b\nCompared /a")
         .contains("  would create 0, update 0, replace 0, delete 0, unchanged 0,");

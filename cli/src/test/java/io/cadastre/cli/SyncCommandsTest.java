@@ -88,7 +88,6 @@ final class SyncCommandsTest {
     assertThat(call.getStartLoad().getPath()).isEqualTo("/a");
     assertThat(call.getStartLoad().getRecursive()).isTrue();
     assertThat(call.getStartLoad().getForce()).isTrue();
-    assertThat(call.getStartLoad().getOverrideGuard()).isFalse();
     assertThat(call.getOperationId().getSequence()).isPositive();
     assertThat(cli.run("fs", "load-metadata", "--async", "--json", "/a").out())
         .isEqualTo("{\"path\":\"/a\",\"taskId\":3}\n");
@@ -123,9 +122,8 @@ final class SyncCommandsTest {
                         load(3, "RUNNING").setProgress(progress().setExpectedDirectories(1_200)))
                     .addTasks(load(4, "WAITING").setForce(false))
                     .addTasks(load(0, "RUNNING").setOrigin("SCHEDULE").setUser("").setPath("/s"))
-                    .addTasks(load(2, "GUARDED").setEndedMillis(MILLIS).setProgress(progress()))
-                    .addGuarded(
-                        MountEntry.newBuilder().setPath("/a").setCondition("GUARDED: too many"))
+                    .addTasks(load(2, "FAILED").setEndedMillis(MILLIS).setProgress(progress()))
+                    .addGuarded(MountEntry.newBuilder().setPath("/a").setCondition("EVENTS: late"))
                     .addSchedules(
                         SyncSchedule.newBuilder()
                             .setPath("/s")
@@ -143,14 +141,14 @@ final class SyncCommandsTest {
             "  3   RUNNING  /a    -R       bob       2026-11-21 22:03  30 of 1,200  2,000  0       2%, 39.0 s left",
             "  4   WAITING  /a    -R       bob       2026-11-21 22:03  0            0      0       -",
             "  -   RUNNING  /s    -R       schedule  2026-11-21 22:03  0            0      0       -",
-            "Mounts with blocked deletions:",
-            "  /a  GUARDED: too many",
+            "Mounts that need attention:",
+            "  /a  EVENTS: late",
             "Schedules:",
             "  PATH  EVERY      COMPARED          NEXT  RESULT  SET BY",
             "  /s    2 h 0 min  2026-11-21 22:03  now   -       policy /s",
             "Finished loads:",
-            "  ID  STATE    PATH  OPTIONS  BY   BEGAN             DIRECTORIES  FILES  FAILED  PROGRESS",
-            "  2   GUARDED  /a    -R       bob  2026-11-21 22:03  30           2,000  0       -");
+            "  ID  STATE   PATH  OPTIONS  BY   BEGAN             DIRECTORIES  FILES  FAILED  PROGRESS",
+            "  2   FAILED  /a    -R       bob  2026-11-21 22:03  30           2,000  0       -");
     assertThat(master.onlyCall().getListTasks().getEndedMax()).isEqualTo(10);
 
     master.calls.clear();
@@ -164,16 +162,8 @@ final class SyncCommandsTest {
             "\"percent\":2,\"remainingMillis\":39000",
             "\"ended\":null",
             "\"failures\":[]");
-    assertThat(json.get(4)).contains("\"type\":\"suspect\"", "\"condition\":\"GUARDED: too many\"");
+    assertThat(json.get(4)).contains("\"type\":\"suspect\"", "\"condition\":\"EVENTS: late\"");
     assertThat(json.get(5)).contains("\"type\":\"schedule\"", "\"intervalMillis\":7200000");
-  }
-
-  @Test
-  void aMountWithAnotherProblemIsNotSaidToBlockDeletions() {
-    MountEntry.Builder mount = MountEntry.newBuilder().setPath("/a").setCondition("EVENTS: late");
-    master.answer = call -> tasks(TaskList.newBuilder().addGuarded(mount));
-    assertThat(cli.run("fs", "sync-status").lines())
-        .containsExactly("Mounts that need attention:", "  /a  EVENTS: late");
   }
 
   @Test

@@ -46,7 +46,6 @@ final class LoadMetadataCall {
             .setCaller(call.caller())
             .setRecursive(options.recursive())
             .setForce(options.force())
-            .setOverrideGuard(options.overrideGuard())
             .setDryRun(options.dryRun())
             .setClusterId(engine.settings().clusterId())
             .build();

@@ -5,25 +5,20 @@ package io.cadastre.client;
  *
  * @param recursive whether to load the whole subtree, and not only the path and its children
  * @param force has no effect: every load also updates and deletes the known entries
- * @param overrideGuard whether to apply deletes that the mass-delete guard would hold back
  * @param dryRun whether to only report the differences
  */
-public record LoadOptions(boolean recursive, boolean force, boolean overrideGuard, boolean dryRun) {
-  public static final LoadOptions DEFAULT = new LoadOptions(false, false, false, false);
+public record LoadOptions(boolean recursive, boolean force, boolean dryRun) {
+  public static final LoadOptions DEFAULT = new LoadOptions(false, false, false);
 
   public LoadOptions withRecursive(boolean newRecursive) {
-    return new LoadOptions(newRecursive, force, overrideGuard, dryRun);
+    return new LoadOptions(newRecursive, force, dryRun);
   }
 
   public LoadOptions withForce(boolean newForce) {
-    return new LoadOptions(recursive, newForce, overrideGuard, dryRun);
-  }
-
-  public LoadOptions withOverrideGuard(boolean newOverride) {
-    return new LoadOptions(recursive, force, newOverride, dryRun);
+    return new LoadOptions(recursive, newForce, dryRun);
   }
 
   public LoadOptions withDryRun(boolean newDryRun) {
-    return new LoadOptions(recursive, force, overrideGuard, newDryRun);
+    return new LoadOptions(recursive, force, newDryRun);
   }
 }

@@ -469,8 +469,7 @@ public final class Operation<T> {
                 StartLoad.newBuilder()
                     .setPath(path)
                     .setRecursive(options.recursive())
-                    .setForce(options.force())
-                    .setOverrideGuard(options.overrideGuard())));
+                    .setForce(options.force())));
   }
 
   /**

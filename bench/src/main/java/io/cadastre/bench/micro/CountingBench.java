@@ -41,8 +41,6 @@ public class CountingBench {
           List.of(),
           "root",
           0,
-          "",
-          0,
           false,
           false);
   private final ServedReads reads =

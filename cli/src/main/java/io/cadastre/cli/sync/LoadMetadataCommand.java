@@ -43,11 +43,6 @@ public final class LoadMetadataCommand extends ClusterCommand {
               + " Requires the same permissions as diff.")
   private boolean dryRun;
 
-  @Option(
-      names = "--override-guard",
-      description = "Apply deletions that the mass-delete guard blocks.")
-  private boolean overrideGuard;
-
   @Option(names = "--async", description = "Load in the background: print the load id and return.")
   private boolean async;
 
@@ -72,11 +67,7 @@ public final class LoadMetadataCommand extends ClusterCommand {
   @Override
   protected ExitCodes run(MetadataClient client) {
     LoadOptions options =
-        LoadOptions.DEFAULT
-            .withRecursive(recursive)
-            .withForce(force)
-            .withDryRun(dryRun)
-            .withOverrideGuard(overrideGuard);
+        LoadOptions.DEFAULT.withRecursive(recursive).withForce(force).withDryRun(dryRun);
     if (async) {
       return begin(client, options);
     }
@@ -87,7 +78,7 @@ public final class LoadMetadataCommand extends ClusterCommand {
       // No part of it was done. A load in the background ends as FAILED then, with this error.
       return ExitCodes.of(ErrorCode.byName(end.getFailures(0).getCode()));
     }
-    boolean complete = end.getFailed() == 0 && end.getCondition().isEmpty();
+    boolean complete = end.getFailed() == 0;
     return complete ? ExitCodes.OK : ExitCodes.PARTIAL;
   }
 

@@ -114,9 +114,6 @@ public final class LoadMetadataText {
       return;
     }
     failures(output, end);
-    if (!end.getCondition().isEmpty()) {
-      output.note(condition(end.getCondition()));
-    }
     output.line(
         (options.dryRun() ? "Compared " : "Loaded ")
             + output.name(path)
@@ -200,18 +197,8 @@ public final class LoadMetadataText {
     }
   }
 
-  static String condition(String condition) {
-    String shown = ListingFormat.printable(condition);
-    return condition.startsWith("GUARDED")
-        ? shown
-            + ": the mass-delete guard is blocking deletions. If they are intended, run the"
-            + " command again with --override-guard."
-        : shown;
-  }
-
   private Json json(String path, LoadMetadataProgress end) {
     return LoadJson.counts(Json.object().put("path", path).put("force", options.force()), end)
-        .putIfPresent("condition", end.getCondition())
         .putAll("failures", end.getFailuresList(), LoadJson::of);
   }
 }

@@ -17,8 +17,6 @@ import io.cadastre.core.json.RunningChangeJson;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.stream.Collectors;
 
 /** How `sync-status` shows loads, schedules, and mounts whose deletes are held back. */
 final class SyncStatusText {
@@ -47,11 +45,7 @@ final class SyncStatusText {
         list.getTasksList().stream().filter(t -> t.getEndedMillis() != 0).toList();
     loads("Running and queued loads:", open);
     changes(list.getChangesList());
-    Map<Boolean, List<MountEntry>> guarded =
-        list.getGuardedList().stream()
-            .collect(Collectors.partitioningBy(m -> m.getCondition().startsWith("GUARDED")));
-    mounts("Mounts with blocked deletions:", guarded.get(true));
-    mounts("Mounts that need attention:", guarded.get(false));
+    mounts("Mounts that need attention:", list.getGuardedList());
     if (list.getSchedulesCount() > 0) {
       output.line("Schedules:");
       Table table = new Table("PATH", "EVERY", "COMPARED", "NEXT", "RESULT", "SET BY");
@@ -157,9 +151,7 @@ final class SyncStatusText {
     if (load.hasRestore()) {
       return "restore --to-index " + load.getRestore().getSource().getStateIndex();
     }
-    String options =
-        (load.getRecursive() ? "-R " : "") + (load.getOverrideGuard() ? "--override-guard" : "");
-    return options.strip();
+    return load.getRecursive() ? "-R" : "";
   }
 
   private static String by(LoadTask load) {
@@ -201,7 +193,7 @@ final class SyncStatusText {
       line("error", task.getError().getMessage() + " (" + task.getError().getCode() + ")");
     }
     if (!progress.getCondition().isEmpty()) {
-      output.note(LoadMetadataText.condition(progress.getCondition()));
+      output.note(ListingFormat.printable(progress.getCondition()));
     }
     LoadMetadataText.failures(output, progress);
   }

@@ -12,9 +12,17 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class ExitCodesTest {
   @ParameterizedTest
   @CsvSource({
-    "NOT_FOUND,1", "INVALID_PATH,2", "PERMISSION_DENIED,3", "READ_ONLY,3", "ALREADY_EXISTS,4",
-    "NOT_EMPTY,4", "NOT_LEADER,5", "DEADLINE_EXCEEDED,5", "OUTCOME_UNKNOWN,6", "GUARDED,7",
-    "INTERNAL,8", "CORRUPT,8"
+    "NOT_FOUND,1",
+    "INVALID_PATH,2",
+    "PERMISSION_DENIED,3",
+    "READ_ONLY,3",
+    "ALREADY_EXISTS,4",
+    "NOT_EMPTY,4",
+    "NOT_LEADER,5",
+    "DEADLINE_EXCEEDED,5",
+    "OUTCOME_UNKNOWN,6",
+    "INTERNAL,8",
+    "CORRUPT,8"
   })
   void scriptsRelyOnTheseNumbers(ErrorCode error, int code) {
     assertThat(ExitCodes.of(error).code()).isEqualTo(code);

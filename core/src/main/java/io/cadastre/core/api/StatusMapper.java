@@ -44,7 +44,6 @@ public final class StatusMapper {
           OPERATION_ID_REUSED,
           EPOCH_CHANGED,
           STORE_ROOT_CHANGED,
-          GUARDED,
           PARTIAL ->
           Status.Code.FAILED_PRECONDITION;
       case OPERATION_ID_EXPIRED, OUTCOME_UNKNOWN -> Status.Code.UNKNOWN;

@@ -153,31 +153,6 @@ public interface SyncKeys {
               "The size of the cache of paths that a store does not have, which saves repeated"
                   + " lookups. Each entry takes about 250 bytes. 0 disables the cache.");
 
-  ConfigKey<Long> SYNC_DELETE_GUARD_COUNT =
-      key(
-              "cadastre.master.metadata.sync.delete.guard.count",
-              ValueTypes.longInteger(0, 1_000_000_000_000L, "entries"))
-          .defaultValue("10000")
-          .doc(
-              "The mass-delete guard blocks the deletes of a sync if they exceed both this"
-                  + " number of entries, including descendants, and"
-                  + " cadastre.master.metadata.sync.delete.guard.share.");
-
-  ConfigKey<Double> SYNC_DELETE_GUARD_SHARE =
-      key("cadastre.master.metadata.sync.delete.guard.share", ValueTypes.decimal(0, 1, "fraction"))
-          .defaultValue("0.5")
-          .doc(
-              "The mass-delete guard blocks the deletes of a sync if they exceed both this"
-                  + " fraction of the mount and cadastre.master.metadata.sync.delete.guard.count. 1"
-                  + " disables the guard.");
-
-  ConfigKey<Duration> SYNC_DELETE_GUARD_PERIOD =
-      key("cadastre.master.metadata.sync.delete.guard.period", DurationType.between("0", "7d"))
-          .defaultValue("1h")
-          .doc(
-              "The mass-delete guard adds up the deletes of all syncs of a mount for this long. With"
-                  + " 0, it judges each sync alone.");
-
   ConfigKey<Integer> SYNC_DELETES_IN_MEMORY =
       key(
               "cadastre.master.metadata.sync.deletes.in.memory",

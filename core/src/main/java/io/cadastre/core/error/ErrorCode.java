@@ -84,8 +84,6 @@ public enum ErrorCode {
   STORE_REFUSED(Fault.STORE, Retry.NEVER),
   /** The store's root is not the one that was mounted. */
   STORE_ROOT_CHANGED(Fault.STORE, Retry.NEVER),
-  /** Deletes are held back by the mass-delete guard. */
-  GUARDED(Fault.STORE, Retry.NEVER),
   /** Part of the request could not be read from the store; the rest was done. */
   PARTIAL(Fault.STORE, Retry.LATER),
 

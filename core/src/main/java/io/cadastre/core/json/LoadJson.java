@@ -27,7 +27,6 @@ public final class LoadJson {
             .put("operation", operation(task))
             .put("recursive", task.getRecursive())
             .put("force", task.getForce())
-            .put("overrideGuard", task.getOverrideGuard())
             .put("user", task.getUser().isEmpty() ? null : task.getUser())
             .time("asked", task.getStartMillis())
             .time("ended", task.getEndedMillis())

@@ -123,13 +123,6 @@ public interface SyncMetricNames {
       SYNC.gauge("cadastre.sync.status.cache.entries")
           .unit("entries")
           .help("Store entries that are prefetched or being prefetched.");
-  MetricName SYNC_GUARDED =
-      SYNC.gauge("cadastre.sync.guarded.mounts")
-          .unit("mounts")
-          .advice(
-              "Above 0, an operator must decide whether the deletes are real. `cadastre fs"
-                  + " sync-status` names the mounts.")
-          .help("Mounts whose deletes are blocked by the mass-delete guard.");
   MetricName ABSENT_CACHE_HITS =
       SYNC.counter("cadastre.sync.absent.cache.hits")
           .unit("lookups")
@@ -170,7 +163,7 @@ public interface SyncMetricNames {
   MetricName SYNC_TASKS_ENDED =
       SYNC.counter("cadastre.sync.tasks.ended", "state")
           .unit("loads")
-          .advice("Investigate the states FAILED and GUARDED.")
+          .advice("Investigate the state FAILED.")
           .help("Background loads that finished under this leader.");
   MetricName SYNC_SCHEDULE_RUNS =
       SYNC.counter("cadastre.sync.schedule.runs")

@@ -15,8 +15,6 @@ import java.util.Optional;
  * @param options in the order they were given
  * @param rootIdentity what told the store's root from others when it was mounted
  * @param mountedMillis cluster time of the mount, UTC milliseconds
- * @param guardReason why deletes are held back; empty when they are not
- * @param guardMillis since when, in cluster time; 0 when they are not
  * @param inactive whether nothing may be asked of the store: restored, and not activated yet
  * @param objectStore whether the store has declared itself one; see {@link #isBucket}
  */
@@ -29,17 +27,10 @@ public record MountPoint(
     List<MountOption> options,
     String rootIdentity,
     long mountedMillis,
-    String guardReason,
-    long guardMillis,
     boolean inactive,
     boolean objectStore) {
   public MountPoint {
     options = List.copyOf(options);
-  }
-
-  /** Whether the mass-delete guard holds deletes back. */
-  public boolean guarded() {
-    return !guardReason.isEmpty();
   }
 
   /** Whether the store is a bucket or container of any object store, without real directories. */

@@ -64,9 +64,6 @@ class ConfigKeysTest {
       cadastre.master.metadata.sync.retry.timeout = 10m
       cadastre.master.metadata.sync.mark.delay = 1s
       cadastre.master.metadata.sync.absent.cache.max.entries = 3% of the heap budget / 250 bytes
-      cadastre.master.metadata.sync.delete.guard.count = 10000
-      cadastre.master.metadata.sync.delete.guard.share = 0.5
-      cadastre.master.metadata.sync.delete.guard.period = 1h
       cadastre.master.metadata.sync.deletes.in.memory = 20000
       cadastre.master.metadata.sync.deletes.spill.max = 1GB
       cadastre.master.metadata.sync.batch.records = 2000

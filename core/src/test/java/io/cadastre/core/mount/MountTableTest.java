@@ -18,18 +18,7 @@ class MountTableTest {
 
   private static MountPoint mount(long id, String path, String uri) {
     return new MountPoint(
-        id,
-        NamespacePath.of(path),
-        uri,
-        false,
-        false,
-        List.of(),
-        "root-" + id,
-        0,
-        "",
-        0,
-        false,
-        false);
+        id, NamespacePath.of(path), uri, false, false, List.of(), "root-" + id, 0, false, false);
   }
 
   private static MountTable table(MountPoint... mounts) {
@@ -137,13 +126,10 @@ class MountTableTest {
                 new MountOption("k", "1"), new MountOption("j", "2"), new MountOption("k", "3")),
             "",
             0,
-            "too many deletes",
-            5,
             false,
             false);
     assertThat(mount.option("k")).contains("3");
     assertThat(mount.option("x")).isEmpty();
-    assertThat(mount.guarded()).isTrue();
   }
 
   /** Against the definition: of the mounts whose path is a prefix, the longest. */

@@ -36,7 +36,8 @@ public final class AppliedView implements RowReader, AutoCloseable {
   private final long changesFrom;
   private final long leaseCount;
   private final long skippedRows;
-  private final long hiddenRows;
+  private final long excludedRows;
+  private final long retainedRows;
   private final long evidenceFrom;
   private final long aclsFrom;
   private final long firstAclInodeId;
@@ -71,7 +72,8 @@ public final class AppliedView implements RowReader, AutoCloseable {
     this.changesFrom = state.changesFrom;
     this.leaseCount = state.leaseCount;
     this.skippedRows = state.skippedRows;
-    this.hiddenRows = state.hiddenRows;
+    this.excludedRows = state.excludedRows;
+    this.retainedRows = state.hiddenRows - state.excludedRows;
     this.evidenceFrom = state.evidenceFrom;
     this.aclsFrom = state.aclsFrom;
     this.firstAclInodeId = state.firstAclInodeId;
@@ -202,7 +204,12 @@ public final class AppliedView implements RowReader, AutoCloseable {
 
   /** False if there are no {@link HiddenRows}, so that nobody needs to look them up. */
   public boolean hasHidden() {
-    return hiddenRows > 0;
+    return excludedRows > 0;
+  }
+
+  /** The same for {@link RetainedRows}. */
+  public boolean hasRetained() {
+    return retainedRows > 0;
   }
 
   /** The state index of the upgrade to format level 7, or 0. Older sync marks may be wrong. */

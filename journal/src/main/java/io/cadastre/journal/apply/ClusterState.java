@@ -38,6 +38,9 @@ final class ClusterState {
   long aclsFrom;
   long firstAclInodeId;
 
+  /** The part of the hidden rows that belongs to excluded entries. Not stored. */
+  long excludedRows;
+
   /** Stores itself when it changes. */
   TimeRepairs timeRepairs;
 
@@ -76,6 +79,7 @@ final class ClusterState {
     state.leaseCount = number(store, StateKeys.LEASE_COUNT);
     state.skippedRows = number(store, StateKeys.SKIPPED_ROWS);
     state.hiddenRows = number(store, StateKeys.HIDDEN_ROWS);
+    state.excludedRows = state.hiddenRows == 0 ? 0 : HiddenRows.count(store);
     state.evidenceFrom = number(store, StateKeys.EVIDENCE_FROM);
     state.aclsFrom = number(store, StateKeys.ACLS_FROM);
     state.firstAclInodeId = number(store, StateKeys.FIRST_ACL_INODE_ID);

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 /**
  * The family `hidden`: the permissions of excluded entries whose store cannot hold them. Its keys
  * are those of `children`, so a rename of the parent moves nothing. No listing, total or feed
- * includes these rows.
+ * includes these rows. The family also holds the {@link RetainedRows}.
  *
  * <p>A hidden directory has the id that it gets when it returns. Its hidden entries then belong to
  * the new directory without any change. Only the apply thread writes the rows.
@@ -113,7 +113,19 @@ public final class HiddenRows implements TreeObserver {
     }
   }
 
-  private static InodeBody parse(byte[] row) {
+  /** Counts the rows of excluded entries. */
+  static long count(RowReader store) {
+    long count = 0;
+    try (RowCursor rows =
+        store.scan(Family.HIDDEN, new byte[0], KeyLayout.id(RetainedRows.FIRST_ID))) {
+      for (; rows.valid(); rows.next()) {
+        count++;
+      }
+    }
+    return count;
+  }
+
+  static InodeBody parse(byte[] row) {
     try {
       return InodeBody.parseFrom(row);
     } catch (InvalidProtocolBufferException e) {
@@ -131,22 +143,32 @@ public final class HiddenRows implements TreeObserver {
     remove(key, parse(row).getId());
     if (row.length > 0) {
       batch.put(Family.HIDDEN, key, row);
-      state.hiddenRows++;
+      count(key, 1);
       state.nextInodeId = Math.max(state.nextInodeId, parse(row).getId() + 1);
     }
   }
 
   /** Removes a row, and the rows below it unless its directory has this id. */
   private void remove(byte[] key, long returnedId) {
-    byte[] row = state.hiddenRows == 0 ? null : batch.get(Family.HIDDEN, key);
+    long candidates = isExcluded(key) ? state.excludedRows : state.hiddenRows;
+    byte[] row = candidates == 0 ? null : batch.get(Family.HIDDEN, key);
     if (row != null) {
       batch.delete(Family.HIDDEN, key);
-      state.hiddenRows--;
+      count(key, -1);
       InodeBody body = parse(row);
       if (body.getKind() == InodeKind.DIRECTORY && body.getId() != returnedId) {
         forgotten(body.getId());
       }
     }
+  }
+
+  private static boolean isExcluded(byte[] key) {
+    return KeyLayout.parentOf(key) < RetainedRows.FIRST_ID;
+  }
+
+  private void count(byte[] key, int change) {
+    state.hiddenRows += change;
+    state.excludedRows += isExcluded(key) ? change : 0;
   }
 
   @Override
@@ -167,7 +189,7 @@ public final class HiddenRows implements TreeObserver {
 
   @Override
   public void forgotten(long directoryId) {
-    if (state.hiddenRows > 0) {
+    if (state.excludedRows > 0) {
       List<byte[]> keys = new ArrayList<>();
       batch.scan(
           Family.HIDDEN,

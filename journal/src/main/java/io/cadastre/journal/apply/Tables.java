@@ -59,8 +59,6 @@ public final class Tables {
         options,
         row.getRootIdentity(),
         row.getMountedMillis(),
-        row.getGuardReason(),
-        row.getGuardMillis(),
         row.getInactive(),
         row.getObjectStore());
   }

@@ -141,9 +141,6 @@ public final class FormatVersion {
   /** From this level on, a write lease names its writers. */
   public static final int LEASE_WRITERS = 14;
 
-  /** From this level on, a guarded mount records how many deletes keep it guarded. */
-  public static final int GUARD_DELETES = 14;
-
   /** The releases by the newest level that they support. */
   private static final NavigableMap<Integer, String> RELEASES =
       new TreeMap<>(Map.of(6, "0.1.0", 10, "0.2.0", 12, "0.3.0", 13, "0.4.0", 14, "0.5.0"));

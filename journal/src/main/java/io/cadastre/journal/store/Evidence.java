@@ -5,8 +5,7 @@ import java.nio.ByteBuffer;
 /**
  * The part of a {@link SyncRow} that says where the cluster has learned that older marks do not
  * cover a directory. Each field is a state index, and 0 means never. Unlike an invalidation,
- * evidence starts no background sync, does not pass the mass-delete guard, and is ignored by load
- * type NEVER.
+ * evidence starts no background sync, and is ignored by load type NEVER.
  *
  * @param listingIndex since when the directory's listing is outdated
  * @param subtreeIndex since when the directory and all below it are outdated

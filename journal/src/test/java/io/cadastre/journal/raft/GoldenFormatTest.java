@@ -12,10 +12,12 @@ import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.core.testing.Waits;
+import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.ApplyEngine;
 import io.cadastre.journal.apply.ApplyMetrics;
 import io.cadastre.journal.apply.FeedRows;
 import io.cadastre.journal.apply.KeyRows;
+import io.cadastre.journal.apply.RetainedRows;
 import io.cadastre.journal.apply.SkippedRows;
 import io.cadastre.journal.apply.TokenRows;
 import io.cadastre.journal.raft.storage.LogSegments;
@@ -94,6 +96,8 @@ class GoldenFormatTest {
           "acl-default", Acl.parse("default:user::rwx,default:group::r-x,default:other::---"),
           "acl-unreadable", Acl.unreadable("permission denied"));
 
+  private static final RetainedRows.Name RETAINED = RetainedRows.Name.of(92_000, "t/gone", false);
+
   @TempDir Path directory;
   private Path storage;
   private StateHash recorded;
@@ -129,7 +133,8 @@ class GoldenFormatTest {
         "12-kept",
         "13",
         "13-hidden",
-        "14");
+        "14",
+        "14-retained");
   }
 
   private static int level(String format) {
@@ -371,7 +376,29 @@ class GoldenFormatTest {
     history.add(keptDirectory());
     history.add(deleteOfFiles());
     history.add(hidden());
+    history.add(retained());
     return history;
+  }
+
+  private static PlannedOperation retained() {
+    InodeBody.Builder body =
+        InodeBody.newBuilder().setKind(InodeKind.FILE).setOwner("alice").setMode(0600);
+    return PlannedOperation.newBuilder()
+        .addRecords(RetainedRows.put(RETAINED, body.setCreatedMillis(7_000).build()))
+        .build();
+  }
+
+  @Test
+  void storedRetainedAttributesKeepTheirMeaning() throws Exception {
+    copy("14-retained");
+    try (RocksInodeStore store = RocksInodeStore.open(storage.resolve("store"), SETTINGS)) {
+      ApplyEngine engine = new ApplyEngine(store, "golden", ApplyMetrics.NONE, failure -> {});
+      try (AppliedView view = engine.view()) {
+        assertThat(RetainedRows.find(view, RETAINED).map(InodeBody::getMode)).contains(0600);
+      } finally {
+        engine.close();
+      }
+    }
   }
 
   /** A token that a clock in the year 2100 has dated, and the repair. */

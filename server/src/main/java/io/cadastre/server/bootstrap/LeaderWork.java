@@ -15,6 +15,7 @@ import io.cadastre.server.namespace.upkeep.MountMigration;
 import io.cadastre.server.namespace.upkeep.MountPlaces;
 import io.cadastre.server.namespace.upkeep.OperationExpirer;
 import io.cadastre.server.namespace.upkeep.Reclaimer;
+import io.cadastre.server.namespace.upkeep.RetainedExpirer;
 import io.cadastre.server.namespace.upkeep.TotalsCounter;
 import io.cadastre.server.quorum.FormatRaiser;
 import io.cadastre.server.quorum.MemberFormats;
@@ -69,6 +70,7 @@ final class LeaderWork {
             configuration.get(ConfigKeys.FILE_INCOMPLETE_TTL).toMillis(),
             configuration.get(ConfigKeys.FILE_INCOMPLETE_SCAN_INTERVAL).toMillis()),
         new KeyLeaseExpirer(KeyLimits.LEASE_TTL),
+        new RetainedExpirer(RetainedExpirer.TTL),
         new IntentSettler(
             ufs.executor(),
             new IntentResolver(ufs.mounted()),

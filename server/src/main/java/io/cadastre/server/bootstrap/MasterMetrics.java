@@ -103,11 +103,6 @@ final class MasterMetrics {
     viewed(metrics, MetricNames.TOTALS_COMPLETE, journal, view -> view.hasTotals() ? 1 : 0);
     viewed(metrics, MetricNames.TOTALS_COUNTED, journal, view -> view.uncounted().countedRows());
     viewed(metrics, MetricNames.RECLAIM_PENDING, journal, MasterMetrics::detached);
-    viewed(
-        metrics,
-        MetricNames.SYNC_GUARDED,
-        journal,
-        view -> view.mounts().all().stream().filter(mount -> mount.guarded()).count());
     metrics.gauge(MetricNames.VIEWS_OPEN, views::size);
     metrics.count(MetricNames.VIEWS_EXPIRED, views::expired);
     metrics.count(MetricNames.LIST_ENTRIES, views::entriesSent);

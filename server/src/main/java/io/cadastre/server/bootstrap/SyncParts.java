@@ -85,10 +85,6 @@ record SyncParts(
     return new SyncSettings(
         configuration.get(ConfigKeys.SYNC_BATCH_RECORDS),
         BATCHES_IN_FLIGHT,
-        new SyncSettings.Guard(
-            configuration.get(ConfigKeys.SYNC_DELETE_GUARD_COUNT),
-            configuration.get(ConfigKeys.SYNC_DELETE_GUARD_SHARE),
-            configuration.get(ConfigKeys.SYNC_DELETE_GUARD_PERIOD).toMillis()),
         configuration.get(ConfigKeys.SYNC_DELETES_IN_MEMORY),
         configuration.get(ConfigKeys.SYNC_DELETES_SPILL_MAX),
         spillDirectory,

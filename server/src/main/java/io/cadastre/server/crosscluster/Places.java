@@ -23,8 +23,7 @@ final class Places {
   private Places() {}
 
   /**
-   * Invalidates everything that this cluster has mounted of these places. Unlike an announced
-   * change, this does not let deletes pass the mass-delete guard.
+   * Invalidates everything that this cluster has mounted of these places.
    *
    * @return the records for each affected mount
    */

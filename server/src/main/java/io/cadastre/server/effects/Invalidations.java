@@ -329,7 +329,7 @@ public final class Invalidations {
 
   /**
    * Invalidates a path and its subtree, whether it is known or not. A directory's own entry is not
-   * invalidated: that would count as an announced change, which passes the mass-delete guard.
+   * invalidated.
    */
   public static JournalRecord ofPath(AppliedView view, NamespacePath path) {
     long directoryId = InodeRow.ROOT_ID;

@@ -15,6 +15,7 @@ import io.cadastre.journal.store.RowCursor;
 import io.cadastre.journal.store.WriteLeaseRow;
 import io.cadastre.server.access.Caller;
 import io.cadastre.server.access.Resolution;
+import io.cadastre.server.access.RetainedAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,7 @@ public final class WriteLeases {
   public static List<JournalRecord> begin(
       AppliedView view, Resolution file, Caller writer, int mode) {
     LeaseWriters.checkMayJoin(view, file, writer);
+    RetainedAttributes.checkUpload(view, file, writer);
     List<JournalRecord> records = new ArrayList<>(Invalidations.ofFile(view, file));
     if (view.formatLevel() >= FormatVersion.LEASE_WRITERS) {
       records.add(Records.beginUpload(file.path(), writer.user(), mode));

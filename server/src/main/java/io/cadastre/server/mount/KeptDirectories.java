@@ -25,11 +25,10 @@ public final class KeptDirectories {
 
   private KeptDirectories() {}
 
-  /** Records that a user has chosen the ownership, if this is a directory of a bucket. */
+  /** Records that a user has chosen the ownership, if this is an entry of a bucket. */
   public static InodeBody chosen(
       AppliedView view, Optional<MountResolution> mount, InodeBody body) {
-    return body.getKind() == InodeKind.DIRECTORY
-            && view.formatLevel() >= FormatVersion.KEPT_DIRECTORIES
+    return view.formatLevel() >= FormatVersion.KEPT_DIRECTORIES
             && mount.filter(on -> on.mount().isBucket()).isPresent()
         ? body.toBuilder().setOwnershipSet(true).build()
         : body;

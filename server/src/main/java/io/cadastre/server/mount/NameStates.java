@@ -72,6 +72,18 @@ public final class NameStates {
     return !entry.getIncomplete();
   }
 
+  /**
+   * Whether a directory's entries were loaded from a file system that is no longer mounted on it.
+   * Its row then keeps the fingerprint that says so.
+   */
+  public static boolean isUnmounted(UfsStatus status, byte[] row, InodeBody body) {
+    return status.isDirectory()
+        && UfsStatus.isFileSystemRoot(body.getFingerprint())
+        && !UfsStatus.isFileSystemRoot(status.fingerprint())
+        && InodeRow.isDirectory(row)
+        && InodeRow.childCount(row) > 0;
+  }
+
   private static int utf8Length(String text) {
     return text.getBytes(StandardCharsets.UTF_8).length;
   }
@@ -100,8 +112,11 @@ public final class NameStates {
      */
     public Entry entry(String name, UfsStatus shown, byte[] row) {
       boolean excluded = excludes(name);
-      UfsStatus status = excluded ? null : shown;
       InodeBody body = row == null ? null : InodeRow.body(row);
+      UfsStatus status = excluded ? null : shown;
+      if (status != null && body != null && isUnmounted(status, row, body)) {
+        status = status.withFingerprint(body.getFingerprint());
+      }
       return new Entry(name, state(name, excluded, status != null, body), status, row, body);
     }
 

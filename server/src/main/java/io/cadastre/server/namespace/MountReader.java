@@ -46,8 +46,6 @@ final class MountReader {
     }
     if (mount.inactive()) {
       entry.setCondition(InactiveMounts.condition(mount));
-    } else if (mount.guarded()) {
-      entry.setCondition("GUARDED: " + mount.guardReason());
     }
     events.stream()
         .filter(source -> source.serves(mount.mountId()))

@@ -83,9 +83,6 @@ public final class SyncCommands {
   public FollowedLoad loadMetadata(LoadMetadataRequest request, Caller caller, long deadlineNanos) {
     Leadership leadership = leaderships.require();
     NamespacePath path = NamespacePath.of(request.getPath());
-    if (request.getOverrideGuard()) {
-      Permissions.checkSuperuser(caller, "override the mass-delete guard");
-    }
     try (AppliedView view = leadership.view()) {
       Resolution top = resolver.resolve(view, path, caller);
       if (request.getDryRun()) {
@@ -94,13 +91,7 @@ public final class SyncCommands {
     }
     Loads.Load load =
         sync.loads()
-            .load(
-                leadership,
-                path,
-                request.getRecursive(),
-                request.getOverrideGuard(),
-                request.getDryRun(),
-                deadlineNanos);
+            .load(leadership, path, request.getRecursive(), request.getDryRun(), deadlineNanos);
     overview.follow(leadership, load, request, caller);
     return followed(leadership, load, caller, path, request.getDryRun());
   }

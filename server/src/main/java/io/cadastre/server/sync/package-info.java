@@ -14,7 +14,7 @@
  *   <li>{@code plan}: chooses lookups, directory listings or key ranges
  *   <li>{@code reconcile}: turns responses into decisions
  *   <li>{@code ledger}: holds the run's deletes, and writes its marks
- *   <li>{@code write}: locks and journals decisions, and guards against mass deletes
+ *   <li>{@code write}: locks and journals decisions, and retains the attributes of deleted names
  *   <li>{@code source} sends listing requests, and {@code compare} decides about one entry
  *   <li>{@code run}: the settings, target and progress that all stages share
  *   <li>{@code freshness}: decides whether a path is due

@@ -36,8 +36,6 @@ class BalancesTest {
           List.of(),
           "root",
           0,
-          "",
-          0,
           false,
           false);
 

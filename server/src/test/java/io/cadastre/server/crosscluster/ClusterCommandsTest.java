@@ -61,12 +61,7 @@ class ClusterCommandsTest {
   }
 
   private TestMaster start(Path directory, String name) {
-    TestMaster master =
-        TestMaster.in(directory.resolve(name))
-            .caching()
-            .with("cadastre.master.metadata.sync.delete.guard.count", "5")
-            .withHttp()
-            .start();
+    TestMaster master = TestMaster.in(directory.resolve(name)).caching().withHttp().start();
     master.client().mount("/lake", store.uri(), MountOptions.DEFAULT.withWritable(true));
     return master;
   }
@@ -161,25 +156,19 @@ class ClusterCommandsTest {
   }
 
   @Test
-  void aFirstContactDoesNotOverrideTheMassDeleteGuard() {
-    Shell shell = shell(paris);
-    assertThat(shell.run("fs", "find", "/early/dir").out()).hasLineCount(11);
-    assertThat(shell.run("fs", "mounts", "--json").out().lines())
-        .anyMatch(line -> line.contains("/early") && line.contains("mass-delete guard"));
+  void aFirstContactShowsEarlierDeletions() {
+    assertThat(shell(paris).run("fs", "find", "/early/dir").succeeds().out()).hasLineCount(1);
   }
 
   @Test
-  void resyncDoesNotOverrideTheMassDeleteGuard() {
+  void resyncShowsUnreportedDeletions() {
     Shell shell = shell(paris);
     assertThat(shell.run("fs", "find", "/lossy/dir").succeeds().out()).hasLineCount(11);
     IntStream.range(0, 10).forEach(i -> lossy.remove("dir/" + i));
 
-    for (String what : List.of("/lossy/dir", "london")) {
-      run(paris, "resync", what).succeeds();
-      assertThat(shell.run("fs", "find", "/lossy/dir").out()).as(what).hasLineCount(11);
-    }
-    assertThat(shell.run("fs", "mounts", "--json").out().lines())
-        .anyMatch(line -> line.contains("/lossy") && line.contains("mass-delete guard"));
+    run(paris, "resync", "/lossy/dir").succeeds();
+
+    assertThat(shell.run("fs", "find", "/lossy/dir").succeeds().out()).hasLineCount(1);
   }
 
   @Test

@@ -69,7 +69,6 @@ final class Invariants {
     ONE_STATE(
         "A whole listing equals a state that the store had, with what the cluster has since changed"
             + " or looked up."),
-    GUARD("However reads are split, deletes beyond the guard's limit wait for confirmation."),
     CLOSED("No sequence of a user's calls lets that user read bytes that were closed to them."),
     DIRECTORIES(
         "A directory stays until it is deleted, unless it exists only for an upload that fails."),

@@ -14,7 +14,7 @@ record Scenario(long seed, List<Step> steps, int operations, NavigableMap<Intege
   static final String READ_ONLY = "/ro";
   static final String WRITABLE = "/rw";
 
-  /** Entries that are never removed: an empty root says nothing about what was in it. */
+  /** Entries that are never removed. */
   static final String KEPT = "kept";
 
   /** The namespace in which a scenario begins. */

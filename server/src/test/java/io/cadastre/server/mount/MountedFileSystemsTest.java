@@ -78,8 +78,7 @@ class MountedFileSystemsTest {
 
   private static MountPoint mount(long id, String name) {
     NamespacePath path = NamespacePath.of("/" + name);
-    return new MountPoint(
-        id, path, "test://" + name, false, false, List.of(), "", 0, "", 0, false, false);
+    return new MountPoint(id, path, "test://" + name, false, false, List.of(), "", 0, false, false);
   }
 
   @Test

@@ -34,7 +34,7 @@ class NamespaceServiceTest {
             new PathResolver(new DirectoryCache(0)),
             null,
             configuration,
-            new SyncSettings(1, 1, null, 0, 0, null, 1, null, 0, 0, 0, null, null),
+            new SyncSettings(1, 1, 0, 0, null, 1, null, 0, 0, 0, null, null),
             new SyncPools(null, null, null, null, pace),
             new Metrics(),
             null,

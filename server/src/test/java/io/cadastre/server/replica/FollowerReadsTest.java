@@ -167,7 +167,7 @@ class FollowerReadsTest {
   @Test
   @Order(4)
   void whatIsDueIsComparedWithItsStoreByTheLeader() throws Exception {
-    Files.writeString(store.resolve("stays"), "an empty root would look like a store that is gone");
+    Files.writeString(store.resolve("stays"), "stays");
     client.mount("/mount", store.toUri().toString(), MountOptions.DEFAULT);
     SyncOptions always = SyncOptions.newBuilder().setIntervalMillis(0).build();
     for (int i = 0; i < 4; i++) {

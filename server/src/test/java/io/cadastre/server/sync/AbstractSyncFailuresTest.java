@@ -40,7 +40,7 @@ public abstract class AbstractSyncFailuresTest {
 
   private static final Pattern FAILURE = Pattern.compile("(?m)^Failed: .* \\(([A-Z_]+)\\)$");
 
-  /** More than the guard lets pass, and more than one page. */
+  /** More than one page. */
   private static final int BIG = 40;
 
   protected static final String REFUSED = "(STORE_REFUSED)";
@@ -74,7 +74,6 @@ public abstract class AbstractSyncFailuresTest {
     master =
         TestMaster.in(directory.resolve("master"), moments.stores())
             .caching()
-            .with("cadastre.master.metadata.sync.delete.guard.count", "20")
             .with("cadastre.master.ufs.deadline", "2s")
             .with("cadastre.master.ufs.breaker.pause.min", "50ms")
             .with("cadastre.master.ufs.breaker.pause.max", "200ms")
@@ -324,42 +323,12 @@ public abstract class AbstractSyncFailuresTest {
     mended();
   }
 
-  /** Follows the procedure in docs/concepts/sync.md, command by command. */
   @Test
-  void theGuardTripsAndIsResolved() {
-    store.mkdirs("aside");
-    store.move(top + "big", "aside/big");
-    Said held = compare();
-    held.refuses(7, "GUARDED", mount, "--override-guard");
-    assertThat(held.out()).contains("deleted 0");
-    tell(held.err());
-    assertThat(known()).isEqualTo(before);
-    assertThat(run("fs", "stat", mount + "/big/f10").succeeds().err()).contains("GUARDED");
-    assertThat(run("fs", "mounts").succeeds().out())
-        .containsPattern(" on " + mount + " \\(.*\\) .*GUARDED");
-
-    store.move("aside/big", top + "big");
-    mended();
-    assertThat(run("fs", "stat", mount + "/big/f10").succeeds().err()).doesNotContain("GUARDED");
-    assertThat(run("fs", "mounts").succeeds().out()).doesNotContain("GUARDED");
-
+  void aLossOfMostEntriesIsApplied() {
     store.remove(top + "big");
-    compare().refuses(7, "GUARDED");
-    String[] override = {"fs", "load-metadata", "-R", "-F", "--override-guard", mount};
-    run(
-            "--user",
-            "somebody",
-            override[0],
-            override[1],
-            override[2],
-            override[3],
-            override[4],
-            mount)
-        .refuses(3, "super");
-    assertThat(known()).hasSize(BIG + 6);
-    assertThat(run(override).succeeds().out()).contains("deleted 1");
+
+    assertThat(compare().succeeds().out()).contains("deleted 2");
     assertThat(known()).hasSize(5);
     assertThat(run("fs", "diff", "-R", mount).succeeds().out()).isEmpty();
-    assertThat(run("fs", "mounts").succeeds().out()).doesNotContain("GUARDED");
   }
 }

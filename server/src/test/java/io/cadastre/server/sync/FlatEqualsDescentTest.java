@@ -35,8 +35,7 @@ class FlatEqualsDescentTest {
         .with("cadastre.master.metadata.sync.concurrency.level", "3")
         .with("cadastre.master.metadata.sync.executor.pool.size", "4")
         .with("cadastre.master.metadata.sync.deletes.in.memory", "5")
-        .with("cadastre.master.metadata.sync.batch.records", "20")
-        .with("cadastre.master.metadata.sync.delete.guard.share", "1");
+        .with("cadastre.master.metadata.sync.batch.records", "20");
   }
 
   @SeededTest
@@ -117,8 +116,7 @@ class FlatEqualsDescentTest {
     store.setFlat(true);
     long listings = store.requests(StoreOperation.LIST);
     LoadMetadataProgress byKeys = flat.load(path, how);
-    // The guard alone looks at the root.
-    assertThat(store.requests(StoreOperation.LIST)).isLessThanOrEqualTo(listings + 1);
+    assertThat(store.requests(StoreOperation.LIST)).isEqualTo(listings);
     store.setFlat(false);
     LoadMetadataProgress byDirectories = deep.load(path, how);
     assertThat(differences(flat)).isEqualTo(differences(deep));

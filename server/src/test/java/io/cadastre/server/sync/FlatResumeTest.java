@@ -71,8 +71,7 @@ class FlatResumeTest {
   private SyncFixture fixture(String name) {
     return new SyncFixture(directory.resolve(name))
         .with("cadastre.master.metadata.sync.concurrency.level", "1")
-        .with("cadastre.master.metadata.sync.mark.delay", "20ms")
-        .with("cadastre.master.metadata.sync.delete.guard.count", "200");
+        .with("cadastre.master.metadata.sync.mark.delay", "20ms");
   }
 
   private void limitPages(MemoryStore store) {
@@ -178,9 +177,9 @@ class FlatResumeTest {
 
   @SeededTest
   void aResumedLoadEndsAsAnUndisturbedOne(long run) {
-    sync.with("cadastre.master.metadata.sync.delete.guard.share", "1").start();
+    sync.start();
     try (SyncFixture calm = fixture("calm")) {
-      calm.with("cadastre.master.metadata.sync.delete.guard.share", "1").start();
+      calm.start();
       long first = Long.getLong("cadastre.flat.seed", run * SEEDS);
       for (int i = 0; i < SEEDS; i++) {
         try {
@@ -251,7 +250,7 @@ class FlatResumeTest {
   }
 
   @Test
-  void theGuardDecidesOnTheDeletesOfAllLeadersAndIgnoresWhatTheyCreated() {
+  void aNewLeaderWritesTheDeletesThatTheOldOneHeld() {
     partitions(0, 50);
     sync.start();
     sync.load("/m", ALL);
@@ -262,9 +261,8 @@ class FlatResumeTest {
     long id = start("/m", ALL_AGAIN, 200);
     journalPosition(id);
     LoadTask task = finish(id);
-    assertThat(task.getState()).isEqualTo("GUARDED");
-    assertThat(task.getProgress().getCondition()).contains("lacks 630");
-    assertThat(task.getProgress().getDeleted()).isZero();
+    assertThat(task.getState()).isEqualTo("DONE");
+    assertThat(sync.client.loadMetadata("/m", ALL_AGAIN, progress -> {}).getDeleted()).isZero();
   }
 
   @Test

@@ -43,8 +43,7 @@ class FlatSyncTest {
         new SyncFixture(directory)
             .with("cadastre.master.metadata.sync.concurrency.level", "2")
             .with("cadastre.master.metadata.sync.executor.pool.size", "4")
-            .with("cadastre.master.metadata.sync.deletes.in.memory", "16")
-            .with("cadastre.master.metadata.sync.delete.guard.count", "20");
+            .with("cadastre.master.metadata.sync.deletes.in.memory", "16");
     sync.store.setFlat(true).setDirectories(false).setOwnership(false).setPageEntries(10);
   }
 
@@ -84,7 +83,6 @@ class FlatSyncTest {
 
   @Test
   void oneHugeDirectoryIsListedInRangesWithLittleMemory() {
-    sync.with("cadastre.master.metadata.sync.delete.guard.share", "1");
     sync.store.setPageEntries(500);
     files("huge", 0, 6_000);
     sync.start();
@@ -167,7 +165,7 @@ class FlatSyncTest {
     files("a", 0, 40);
     files("b/deep/er", 0, 40);
     files("c", 0, 40);
-    sync.with("cadastre.master.metadata.sync.delete.guard.count", "1000").start();
+    sync.start();
     sync.load("/m", ALL);
     // The ranges are planned, and then the directory that they end in goes.
     removeBeforeTheFirstRange(sync.store, "b/deep");
@@ -344,30 +342,12 @@ class FlatSyncTest {
   }
 
   @Test
-  void theGuardHoldsWhatIsTooMuch() {
-    files("a", 0, 200);
-    files("b", 0, 20);
-    sync.start();
-    sync.load("/m", ALL);
-    sync.store.remove("a");
-    LoadMetadataProgress progress = sync.load("/m", ALL_AGAIN);
-    assertThat(progress.getCondition()).startsWith("GUARDED").contains("201");
-    assertThat(known()).isEqualTo(220);
-    LoadMetadataProgress forced = sync.load("/m", ALL_AGAIN.withOverrideGuard(true));
-    assertThat(forced.getDeleted()).isEqualTo(1);
-    assertThat(known()).isEqualTo(20);
-  }
-
-  @Test
-  void anEmptyRootSaysNothing() {
+  void anEmptiedRootLosesItsEntries() {
     files("a", 0, 5);
     sync.start();
     sync.load("/m", ALL);
     sync.store.remove("");
-    LoadMetadataProgress progress = sync.load("/m", ALL_AGAIN);
-    assertThat(progress.getFailures(0).getMessage()).contains("root is empty");
-    assertThat(known()).isEqualTo(5);
-    sync.load("/m", ALL_AGAIN.withOverrideGuard(true));
+    assertThat(sync.load("/m", ALL_AGAIN).getFailuresList()).isEmpty();
     assertThat(known()).isZero();
   }
 
@@ -378,7 +358,7 @@ class FlatSyncTest {
     sync.start();
     sync.load("/m", ALL);
     removeBeforeTheFirstRange(sync.store, "a");
-    LoadMetadataProgress progress = sync.load("/m/a", ALL_AGAIN.withOverrideGuard(true));
+    LoadMetadataProgress progress = sync.load("/m/a", ALL_AGAIN);
     assertThat(progress.getDeleted()).isEqualTo(1);
     assertThat(sync.exists("/m/a")).isFalse();
     assertThat(known()).isEqualTo(5);

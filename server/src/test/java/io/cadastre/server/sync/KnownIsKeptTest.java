@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a store does not say, or says of too much at once, is never taken for a deletion. */
+/** What a store does not say is never taken for a deletion, and what it says is applied. */
 class KnownIsKeptTest {
   private static final ReadOptions KNOWN = ReadOptions.DEFAULT.withLoadType(LoadType.NEVER);
   private static final int FILES = 1_200;
@@ -40,10 +40,7 @@ class KnownIsKeptTest {
 
   @BeforeEach
   void start(@TempDir Path directory) {
-    sync =
-        new SyncFixture(directory)
-            .with("cadastre.master.metadata.sync.delete.guard.count", "20")
-            .with("cadastre.master.ufs.deadline", "1s");
+    sync = new SyncFixture(directory).with("cadastre.master.ufs.deadline", "1s");
     for (int i = 0; i < FILES; i++) {
       sync.store.write(String.format("big/f%05d", i), 1);
     }
@@ -100,50 +97,24 @@ class KnownIsKeptTest {
   }
 
   @Test
-  void anEmptyRootSaysNothingAlsoNotOfWhatIsBelow() {
+  void anEmptiedRootIsListedEmpty() {
     sync.store.remove("");
-    LoadMetadataProgress progress = sync.load("/m", ALL_AGAIN);
-    assertThat(progress.getFailures(0).getMessage()).contains("root is empty");
-    for (String path : List.of("/m", "/m/small", "/m/small/x")) {
-      assertThatThrownBy(() -> list(path)).isInstanceOf(MetadataException.class);
-    }
-    assertThatThrownBy(() -> sync.client.withRetries(false).getStatus("/m/small/x", AT_ONCE))
-        .isInstanceOfSatisfying(
-            MetadataException.class,
-            // Not to be asked again: that changes nothing.
-            e -> assertThat(e.code()).isEqualTo(ErrorCode.STORE_ROOT_CHANGED));
-    nothingIsDeleted();
-    // By order it is believed.
-    assertThat(sync.load("/m", ALL_AGAIN.withOverrideGuard(true)).getFailed()).isZero();
-    assertThat(sync.client.count("/m").value().getFiles()).isZero();
+
+    assertThat(sync.client.exists("/m/small/x", AT_ONCE).value()).isFalse();
+    assertThat(list("/m")).isEmpty();
+    assertThat(sync.knownFiles("/m")).isZero();
   }
 
   @Test
-  void lookupsDeleteNoMoreThanAListingAndANewLeaderKeepsTheRest() {
-    for (int i = 0; i < 610; i++) {
-      String file = String.format("big/f%05d", i);
-      sync.store.remove(file);
-      sync.client.exists("/m/" + file, AT_ONCE);
-    }
-    sync.master.restart();
+  void aBackfillIsListedWithoutTheOldFiles() {
+    sync.store.remove("big");
+    IntStream.range(0, 12_000).forEach(file -> sync.store.write("big/old" + file, 1));
+    assertThat(list("/m/big")).hasSize(12_000);
 
-    assertThat(sync.master.client().loadMetadata("/m", ALL_AGAIN, progress -> {}).getDeleted())
-        .isZero();
-    assertThat(sync.master.client().count("/m").value().getFiles()).isEqualTo(FILES + 2 - 602);
-  }
+    sync.store.remove("big");
+    IntStream.range(0, 12_000).forEach(file -> sync.store.write("big/new" + file, 1));
 
-  @Test
-  void newFilesInOldDirectoriesComeAndGoWithoutTrippingTheGuard() {
-    List<String> jobs = List.of("a", "b", "c", "d");
-    jobs.forEach(job -> sync.store.write("small/" + job + "/started", 1));
-    sync.load("/m/small", ALL_AGAIN);
-    for (String job : jobs) {
-      IntStream.range(0, 400).forEach(file -> sync.store.write("small/" + job + "/" + file, 1));
-      sync.load("/m/small", ALL_AGAIN);
-      sync.store.remove("small/" + job);
-
-      assertThat(sync.names("/m/small", AT_ONCE)).doesNotContain(job);
-    }
+    assertThat(list("/m/big")).hasSize(12_000).allMatch(name -> name.startsWith("new"));
   }
 
   @Test
@@ -155,18 +126,6 @@ class KnownIsKeptTest {
     sync.store.remove("small");
 
     assertThat(list("/m/small")).containsExactly("open");
-  }
-
-  @Test
-  void aReloadForgetsALossWhoseFilesHaveReturned() {
-    List<String> files = IntStream.range(0, 800).mapToObj("big/f%05d"::formatted).toList();
-    files.subList(0, 400).forEach(sync.store::remove);
-    sync.names("/m/big", AT_ONCE);
-    files.subList(0, 400).forEach(file -> sync.store.write(file, 1));
-    sync.load("/m", ALL_AGAIN);
-    files.subList(400, 800).forEach(sync.store::remove);
-
-    assertThat(sync.names("/m/big", AT_ONCE)).hasSize(FILES - 400);
   }
 
   @Test
@@ -293,56 +252,6 @@ class KnownIsKeptTest {
   }
 
   @Test
-  void theGuardHoldsAVanishedSubtreeUntilItIsBackOrOverruled() {
-    long id = sync.stat("/m/big/f00007").getId();
-    sync.store.move("big", "small/hidden");
-    LoadMetadataProgress progress = sync.load("/m", ALL_AGAIN);
-    assertThat(progress.getCondition()).startsWith("GUARDED").contains("--override-guard");
-    assertThat(progress.getDeleted()).isZero();
-    assertThat(sync.stat("/m/big/f00007").getId()).isEqualTo(id);
-    assertThat(sync.client.getStatus("/m/big/f00007").served().staleReason()).startsWith("GUARDED");
-    assertThat(sync.client.listMounts().value().getMounts(0).getCondition()).contains("GUARDED");
-    // A look at a part lets nothing slip through either.
-    sync.client.getStatus("/m/small", AT_ONCE);
-    assertThat(sync.exists("/m/big/f00007")).isTrue();
-    sync.master.restart();
-    assertThat(sync.client.getStatus("/m/big/f00007").served().staleReason()).startsWith("GUARDED");
-
-    sync.store.move("small/hidden", "big");
-    sync.load("/m", ALL_AGAIN);
-    assertThat(sync.client.getStatus("/m/big/f00007").served().staleReason()).isEmpty();
-    assertThat(sync.stat("/m/big/f00007").getId()).isEqualTo(id);
-
-    sync.store.remove("big");
-    assertThat(sync.load("/m", ALL_AGAIN).getCondition()).startsWith("GUARDED");
-    LoadMetadataProgress forced = sync.load("/m", ALL_AGAIN.withOverrideGuard(true));
-    assertThat(forced.getCondition()).isEmpty();
-    assertThat(sync.exists("/m/big")).isFalse();
-    assertThat(sync.client.getStatus("/m/small").served().staleReason()).isEmpty();
-  }
-
-  @Test
-  void aMountThatWasGuardedStillUncoversTheDirectoryBelowIt() {
-    sync.client.createDirectory("/own");
-    MountOptions shared = MountOptions.DEFAULT.withShared(true);
-    sync.client.mount("/own", sync.store.uri(), shared);
-    sync.load("/own", ALL);
-    sync.store.remove("big");
-    assertThat(sync.load("/own", ALL_AGAIN).getCondition()).startsWith("GUARDED");
-    sync.client.unmount("/own");
-    assertThat(sync.stat("/own").getChildCount()).isZero();
-  }
-
-  @Test
-  void aReplacedSubtreePassesTheGuardToo() {
-    sync.store.remove("big");
-    sync.store.write("big", 1);
-    LoadMetadataProgress progress = sync.load("/m", ALL_AGAIN);
-    assertThat(progress.getCondition()).startsWith("GUARDED");
-    nothingIsDeleted();
-  }
-
-  @Test
   void aDirectoryThatBecameAFileIsReplacedOnceWhereOneLooksThereOnly() {
     for (int i = 0; i < 500; i++) {
       sync.store.write("half/f" + i, 1);
@@ -354,10 +263,8 @@ class KnownIsKeptTest {
       sync.store.write("half", 1);
       sync.load("/m/half", ALL_AGAIN.withDryRun(true));
       assertThat(sync.differences).containsExactly("replace /m/half");
-      // Under a third of the mount; counted twice it would be more than half.
       LoadMetadataProgress progress = sync.load("/m/half", ALL_AGAIN);
       assertThat(progress.getFailuresList()).isEmpty();
-      assertThat(progress.getCondition()).isEmpty();
       assertThat(progress.getReplaced()).isEqualTo(1);
       assertThat(sync.stat("/m/half").getKind()).isEqualTo(InodeKind.FILE);
       sync.store.remove("half");
@@ -369,29 +276,7 @@ class KnownIsKeptTest {
   }
 
   @Test
-  void theGuardIsNotLiftedByARunThatSkipsWhatItHolds() {
-    list("/m/big");
-    for (int i = 1; i < FILES; i++) {
-      sync.store.remove(String.format("big/f%05d", i));
-    }
-    assertThat(sync.load("/m", ALL_AGAIN).getCondition()).startsWith("GUARDED");
-    // That it was compared when all was there is recent enough.
-    ReadOptions hour = ReadOptions.DEFAULT.withSyncIntervalMillis(3_600_000);
-    sync.store.mkdirs("new");
-    sync.stat("/m/new");
-    long listings = sync.store.requests(StoreOperation.LIST);
-    try (ListStream pages =
-        sync.client.list("/m", ListOptions.DEFAULT.withRecursive(true).withRead(hour))) {
-      pages.forEachRemaining(page -> {});
-    }
-    assertThat(sync.store.requests(StoreOperation.LIST)).isGreaterThan(listings);
-    assertThat(sync.client.getStatus("/m/small").served().staleReason()).startsWith("GUARDED");
-    nothingIsDeleted();
-  }
-
-  @Test
   void aDirectoryThatIsListedAfterItWentIsCountedOnce() {
-    // Under a third of the mount; counted twice it would be more than half.
     for (int i = 0; i < 500; i++) {
       sync.store.write("half/f" + i, 1);
     }

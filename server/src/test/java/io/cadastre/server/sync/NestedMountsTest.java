@@ -36,8 +36,7 @@ class NestedMountsTest {
 
   @BeforeEach
   void start(@TempDir Path directory) {
-    sync =
-        new SyncFixture(directory).with("cadastre.master.metadata.sync.delete.guard.count", "20");
+    sync = new SyncFixture(directory);
     for (int i = 0; i < 200; i++) {
       nested.write("n" + i, 1);
     }
@@ -58,7 +57,7 @@ class NestedMountsTest {
   }
 
   @Test
-  void itsEntriesDoNotMakeUpForThoseThatAreGone() {
+  void itKeepsItsEntriesWhenTheOuterStoreLosesMost() {
     for (int i = 0; i < 40; i++) {
       sync.store.write("f" + i, 1);
     }
@@ -68,9 +67,8 @@ class NestedMountsTest {
     }
     LoadMetadataProgress progress = sync.load("/m", ALL_AGAIN);
 
-    assertThat(progress.getDeleted()).isZero();
-    assertThat(progress.getCondition()).startsWith("GUARDED");
-    assertThat(sync.client.count("/m").value().getFiles()).isEqualTo(240);
+    assertThat(progress.getDeleted()).isEqualTo(30);
+    assertThat(sync.client.count("/m").value().getFiles()).isEqualTo(210);
   }
 
   @Test

@@ -110,7 +110,6 @@ class ParallelSyncTest {
             .with("cadastre.master.metadata.sync.directories.in.memory", "3")
             .with("cadastre.master.metadata.sync.deletes.in.memory", "5")
             .with("cadastre.master.metadata.sync.batch.records", "20")
-            .with("cadastre.master.metadata.sync.delete.guard.share", "1")
             .with("cadastre.master.metadata.sync.status.cache.max.entries", "1000")) {
       Random random = new Random(7);
       List<String> directories = new ArrayList<>(List.of("top"));

@@ -631,8 +631,7 @@ class SyncRulesTest {
   }
 
   @Test
-  void evidenceDoesNotPassTheMassDeleteGuard() {
-    sync.with("cadastre.master.metadata.sync.delete.guard.count", "5");
+  void evidenceRemovesAllFilesOfAnOverwrittenDirectory() {
     for (int i = 0; i < 30; i++) {
       sync.store.write("t/day/" + i, 1);
     }
@@ -642,7 +641,7 @@ class SyncRulesTest {
     sync.store.write("t/day/_SUCCESS", 0);
     sync.stat("/m/t/day/_SUCCESS");
 
-    assertThat(sync.names("/m/t/day")).hasSize(32);
+    assertThat(sync.names("/m/t/day")).containsExactly("_SUCCESS");
   }
 
   @Test

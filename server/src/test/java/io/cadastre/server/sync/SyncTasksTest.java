@@ -50,7 +50,6 @@ class SyncTasksTest {
         new SyncFixture(directory)
             .with("cadastre.master.metadata.sync.tasks.running", "1")
             .with("cadastre.master.metadata.sync.tasks.kept", "3")
-            .with("cadastre.master.metadata.sync.delete.guard.count", "20")
             .with("cadastre.master.metadata.sync.mark.delay", "20ms");
     sync.store.write("a/file", 7);
     sync.store.write("a/b/other", 1);
@@ -172,24 +171,6 @@ class SyncTasksTest {
   }
 
   @Test
-  void theGuardShows() {
-    for (int i = 0; i < 60; i++) {
-      sync.store.write("many/f" + i, 1);
-    }
-    sync.start();
-    sync.load("/m", ALL);
-    sync.store.remove("many");
-    LoadTask task = ended(begin("/m", ALL_AGAIN));
-    assertThat(task.getState()).isEqualTo("GUARDED");
-    assertThat(task.getProgress().getCondition()).contains("GUARDED");
-    assertThat(sync.client.listTasks(0, 0).value().getGuarded(0).getPath()).isEqualTo("/m");
-    LoadTask meant = ended(begin("/m", ALL_AGAIN.withOverrideGuard(true)));
-    assertThat(meant.getState()).isEqualTo("DONE");
-    assertThat(sync.exists("/m/many")).isFalse();
-    assertThat(sync.client.listTasks(0, 0).value().getGuardedCount()).isZero();
-  }
-
-  @Test
   void aFullQueueRefusesALoadUntilAnotherEnds() {
     sync.start();
     Gate gate = sync.store.faults().on(StoreOperation.LIST).at("a").pause();
@@ -240,8 +221,6 @@ class SyncTasksTest {
     assertThat(seen.getTasksList()).extracting(LoadTask::getTaskId).containsExactly(own);
     assertThatThrownBy(() -> alice.listTasks(admins, 0)).satisfies(code(ErrorCode.NOT_FOUND));
     assertThatThrownBy(() -> alice.cancelTask(admins)).satisfies(code(ErrorCode.PERMISSION_DENIED));
-    assertThatThrownBy(() -> alice.startLoad("/m", ALL_AGAIN.withOverrideGuard(true)))
-        .satisfies(code(ErrorCode.PERMISSION_DENIED));
     alice.cancelTask(own);
   }
 

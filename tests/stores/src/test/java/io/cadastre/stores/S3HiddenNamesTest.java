@@ -69,7 +69,6 @@ class S3HiddenNamesTest extends AbstractKeysTest {
     int files = 2_000;
     IntStream.range(0, files).forEach(i -> put("t/p/" + "n".repeat(200) + i));
     options.put("permissions.inherit", "true");
-    master.with("cadastre.master.metadata.sync.delete.guard.count", "100000");
     startWith("top");
     makePrivate("/m/t/p", 0750);
     load("/m", ALL);
@@ -168,17 +167,18 @@ class S3HiddenNamesTest extends AbstractKeysTest {
   }
 
   @Test
-  void aListingForgetsAnExcludedFileThatIsGone() {
+  void anExcludedFileThatIsDeletedAndRewrittenStaysPrivate() {
     startForBob("top", "gone.pem", "key.pem");
-    makePrivate("/m/gone.pem", 0666);
+    makePrivate("/m/gone.pem", 0640);
     makePrivate("/m/key.pem", 0600);
     exclude("*.pem");
     bucket.remove(ROOT + "gone.pem");
     load("/m", ALL.withForce(true));
     put("gone.pem");
 
+    assertFails(ErrorCode.PERMISSION_DENIED, keysOf(bob, "/m").checkRead("gone.pem"));
     includeAll();
-    assertThat(client.getStatus("/m/gone.pem").value().getMode()).isEqualTo(0644);
+    assertThat(client.getStatus("/m/gone.pem").value().getMode()).isEqualTo(0640);
     assertThat(client.getStatus("/m/key.pem").value().getMode()).isEqualTo(0600);
   }
 
@@ -255,9 +255,9 @@ class S3HiddenNamesTest extends AbstractKeysTest {
   }
 
   @Test
-  void aNewObjectDoesNotGetThePermissionsOfOneThatWasDeletedWhileExcluded() {
+  void aNameThatWasDeletedWhileExcludedReturnsWithItsPermissions() {
     startForBob("top", "key.pem");
-    makePrivate("/m/key.pem", 0666);
+    makePrivate("/m/key.pem", 0600);
     exclude("*.pem");
     bucket.remove(ROOT + "key.pem");
     includeAll();
@@ -269,7 +269,7 @@ class S3HiddenNamesTest extends AbstractKeysTest {
                 .getStatus("/m/key.pem", ReadOptions.DEFAULT.withSyncIntervalMillis(0))
                 .value()
                 .getMode())
-        .isEqualTo(0644);
+        .isEqualTo(0600);
   }
 
   @Test
@@ -297,8 +297,7 @@ class S3HiddenNamesTest extends AbstractKeysTest {
   }
 
   @Test
-  void anInvalidatedDirectoryIsDueOnEveryMountAndDoesNotPassTheGuard() {
-    master.with("cadastre.master.metadata.sync.delete.guard.count", "2");
+  void anInvalidatedDirectoryIsDueOnEveryMount() {
     startForBob("top", "d/a", "d/b", "d/c", "d/e", "d/f");
     mountKeys("/n");
     load("/n", ALL);
@@ -310,7 +309,7 @@ class S3HiddenNamesTest extends AbstractKeysTest {
 
     Stream.of("b", "c", "e", "f").forEach(name -> bucket.remove(ROOT + "d/" + name));
     client.invalidate(List.of("/m/d"), false);
-    assertThat(client.count("/m").served().staleReason()).contains("GUARDED");
+    assertThat(client.count("/m").value().getFiles()).isEqualTo(2);
   }
 
   @Test

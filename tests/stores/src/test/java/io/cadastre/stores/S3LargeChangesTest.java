@@ -301,7 +301,6 @@ class S3LargeChangesTest {
   void othersSeeTheOldStateAndAreNotHeldUp() throws Exception {
     Stops stops = new Stops();
     master
-        .with("cadastre.master.metadata.sync.delete.guard.count", "10")
         .with("cadastre.master.lock.timeout", "10m")
         .withFailpoints(stops.at(Failpoints.Point.STORE_CHANGE_DONE));
     start(OBJECTS);

@@ -37,8 +37,7 @@ public final class HttpStatus {
           OPERATION_ID_REUSED,
           EPOCH_CHANGED,
           CANCELLED,
-          STORE_ROOT_CHANGED,
-          GUARDED ->
+          STORE_ROOT_CHANGED ->
           409;
       case OPERATION_ID_EXPIRED, VIEW_EXPIRED, POSITION_EXPIRED -> 410;
       case INODE_CHANGED -> 412;

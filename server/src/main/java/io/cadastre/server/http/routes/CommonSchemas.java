@@ -28,8 +28,8 @@ public final class CommonSchemas {
           .optional(
               "staleReason",
               STRING,
-              "Why the response may lag behind the store: the store was unreachable, the"
-                  + " mass-delete guard blocks deletes, or entries were skipped.")
+              "Why the response may lag behind the store: the store was unreachable,"
+                  + " or entries were skipped.")
           .optional(
               "skippedEntries",
               INTEGER,

@@ -47,8 +47,7 @@ record LoadsResource(ApiCalls calls) implements Route.Resource {
             StartLoad.newBuilder()
                 .setPath(arguments.path("path").toString())
                 .setRecursive(arguments.flag("recursive"))
-                .setForce(arguments.flag("force"))
-                .setOverrideGuard(arguments.flag("overrideGuard")));
+                .setForce(arguments.flag("force")));
   }
 
   static Json started(Arguments arguments, Done done) {

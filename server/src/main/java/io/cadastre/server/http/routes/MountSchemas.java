@@ -115,7 +115,7 @@ final class MountSchemas {
           .optional(
               "condition",
               STRING,
-              "What is wrong, such as GUARDED, and why. Absent for a healthy mount.")
+              "What is wrong, such as INACTIVE, and why. Absent for a healthy mount.")
           .optional("events", Type.of(EVENTS), "Set if the mount receives store events.")
           .optional("state", Type.of(STATE), "With `state`.");
 

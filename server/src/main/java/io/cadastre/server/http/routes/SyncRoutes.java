@@ -89,7 +89,7 @@ final class SyncRoutes {
             """
                 {"loads":[{"type":"load","taskId":7,"origin":"task","state":"DONE","path":"/data",
                  "operation":"load",
-                 "recursive":true,"force":true,"overrideGuard":false,"user":"alice",
+                 "recursive":true,"force":true,"user":"alice",
                  "askedMillis":1767268800000,"asked":"2026-01-01T12:00:00.000Z",
                  "endedMillis":1767268801000,"ended":"2026-01-01T12:00:01.000Z",
                  "queuedDirectories":0,"expectedDirectories":null,"expectedFiles":null,
@@ -111,11 +111,7 @@ final class SyncRoutes {
                 optional(
                     "force",
                     Field.Type.FLAG,
-                    "Has no effect: every load also updates and deletes entries."),
-                optional(
-                    "overrideGuard",
-                    Field.Type.FLAG,
-                    "Applies deletes that the mass-delete guard would block.")),
+                    "Has no effect: every load also updates and deletes entries.")),
             new ChangeResource(calls, LoadsResource::start, LoadsResource::started))
         .returns(SyncSchemas.LOAD_STARTED)
         .example(

@@ -38,14 +38,13 @@ final class SyncSchemas {
               INTEGER,
               "The id of the task; null for a load that is not a background task.")
           .has("origin", STRING, "What started it: `task`, `call` or `schedule`.")
-          .has("state", STRING, "WAITING, RUNNING, DONE, FAILED, CANCELLED or GUARDED.")
+          .has("state", STRING, "WAITING, RUNNING, DONE, FAILED or CANCELLED.")
           .has("path", STRING, "The path that is loaded.")
           .has("recursive", BOOLEAN, "As in the request.")
           .has(
               "force",
               BOOLEAN,
               "Whether the load also updates and deletes entries, as every new one does.")
-          .has("overrideGuard", BOOLEAN, "As in the request.")
           .nullable("user", STRING, "The user who started it, if any.")
           .time("asked", "When it was requested.")
           .time("ended", "When it ended; null until then.")
@@ -87,7 +86,7 @@ final class SyncSchemas {
               "priceDollars",
               NUMBER,
               "The estimated cost of those requests; null if it is unknown.")
-          .optional("condition", STRING, "Set if the mass-delete guard blocked deletes.")
+          .optional("condition", STRING, "Why a recursive change may have missed entries.")
           .optional("error", Type.of(LOAD_ERROR), "Set in the state FAILED.")
           .has(
               "failures",
@@ -100,7 +99,7 @@ final class SyncSchemas {
               "A mount whose deletes are blocked, or whose store cannot be trusted.")
           .has("type", STRING, "Always `suspect`.")
           .has("path", STRING, "The mount point.")
-          .has("condition", STRING, "The condition, such as GUARDED, and its reason.");
+          .has("condition", STRING, "The condition, such as INACTIVE, and its reason.");
 
   private static final Schema SCHEDULE =
       Schema.object("Schedule", "A path that is synced by schedule.")

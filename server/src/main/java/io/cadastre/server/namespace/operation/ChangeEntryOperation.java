@@ -8,6 +8,7 @@ import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.TreeChange;
+import io.cadastre.server.access.Caller;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.transaction.Operation;
@@ -49,7 +50,17 @@ public final class ChangeEntryOperation implements Operation {
     return new SetAttributesOperation(request(path, change, entry.body()), stores).plan(context);
   }
 
-  static SetAttributes request(NamespacePath path, TreeChange change, InodeBody body) {
+  /**
+   * The saved permissions of an excluded or deleted entry after a change.
+   *
+   * @throws io.cadastre.core.error.MetadataException PERMISSION_DENIED
+   */
+  public InodeBody ofSaved(AppliedView view, Caller caller, InodeBody saved) {
+    return new SetAttributesOperation(request(path, change, saved), stores)
+        .ofSaved(view, caller, saved);
+  }
+
+  private static SetAttributes request(NamespacePath path, TreeChange change, InodeBody body) {
     SetAttributes.Builder request = SetAttributes.newBuilder().setPath(path.toString());
     if (!change.getOwner().isEmpty()) {
       request.setOwner(change.getOwner());

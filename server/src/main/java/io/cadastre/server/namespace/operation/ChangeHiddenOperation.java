@@ -84,9 +84,8 @@ public final class ChangeHiddenOperation implements Operation {
             if (NameStates.fits(directory, name)) {
               NamespacePath entry = directory.child(name);
               InodeBody changed =
-                  new SetAttributesOperation(
-                          ChangeEntryOperation.request(entry, change, saved), stores)
-                      .ofHidden(context, saved);
+                  new ChangeEntryOperation(entry, change, stores)
+                      .ofSaved(context.view(), context.caller(), saved);
               if (!changed.equals(saved)) {
                 add(Records.hide(body.getId(), name, changed));
               }

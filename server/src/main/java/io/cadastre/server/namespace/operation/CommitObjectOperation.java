@@ -11,10 +11,12 @@ import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.apply.RetainedRows;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.server.access.PathResolver;
 import io.cadastre.server.access.Resolution;
+import io.cadastre.server.access.RetainedAttributes;
 import io.cadastre.server.effects.WriteLeases;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.transaction.Operation;
@@ -129,6 +131,9 @@ public final class CommitObjectOperation implements Operation {
     if (file.exists()) {
       records.add(Records.delete(file.parentId(), path.name(), file.id(), context.nowMillis()));
     }
+    RetainedAttributes.nameOf(context.view(), path, false)
+        .filter(name -> RetainedRows.find(context.view(), name).isPresent())
+        .ifPresent(name -> records.add(RetainedRows.drop(name)));
     InodeBody body =
         rights.ofNewObject(
             NewInode.body(context, InodeKind.FILE, mode, made.group(), List.of()).build(), hasMode);
@@ -154,6 +159,7 @@ public final class CommitObjectOperation implements Operation {
             .setOwner(wanted.getOwner())
             .setGroup(wanted.getGroup())
             .setMode(wanted.getMode())
+            .setOwnershipSet(wanted.getOwnershipSet())
             .clearXattrs()
             .build();
     long mtime = InodeRow.mtimeMillis(file.row());

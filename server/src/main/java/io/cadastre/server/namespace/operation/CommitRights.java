@@ -11,12 +11,15 @@ import io.cadastre.server.access.Caller;
 import io.cadastre.server.access.HiddenEntries;
 import io.cadastre.server.access.Permissions;
 import io.cadastre.server.access.Resolution;
+import io.cadastre.server.access.RetainedAttributes;
 import io.cadastre.server.effects.LeaseWriters;
 import io.cadastre.server.effects.WriteLeases;
 import io.cadastre.server.mount.LoadedOwnership;
 import io.cadastre.server.transaction.PlanContext;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /**
  * Decides which owner, group and mode a committed object gets.
@@ -31,7 +34,10 @@ final class CommitRights {
   private final MountPoint mount;
   private final Resolution file;
 
-  /** The entry at the path, the saved permissions of an excluded one, or another user's upload. */
+  /**
+   * The entry at the path, the saved permissions of an excluded or deleted one, or another user's
+   * upload.
+   */
   private final Optional<InodeBody> earlier;
 
   /** The state index since which the caller is uploading to the path. */
@@ -47,10 +53,7 @@ final class CommitRights {
     this.mount = mount;
     this.file = file;
     Resolution found = HiddenEntries.follow(context.view(), file, caller);
-    this.earlier =
-        found.exists()
-            ? Optional.of(found.body())
-            : LeaseWriters.ofAnother(context.view(), file, caller);
+    this.earlier = found.exists() ? Optional.of(found.body()) : unloaded();
     this.leasedSince = LeaseWriters.heldSince(context.view(), file, caller);
     if (found.exists()) {
       DeleteOperation.checkMayRemove(context, file.path(), found.parent(), earlier.get());
@@ -64,6 +67,17 @@ final class CommitRights {
           .with("path", file.path())
           .with(ErrorInfos.STALE, file.path());
     }
+  }
+
+  /** If two files can be at the path, one that is closed to the caller decides. */
+  private Optional<InodeBody> unloaded() {
+    return Stream.of(
+            LeaseWriters.ofAnother(context.view(), file, caller),
+            RetainedAttributes.permissionsOf(context.view(), file.path(), false))
+        .flatMap(Optional::stream)
+        .min(
+            Comparator.comparing(
+                body -> Permissions.allows(caller, InodeAccess.of(body), Permissions.READ)));
   }
 
   /** Whether owning an unloaded object gives more than the permissions that a sync would. */
@@ -94,7 +108,8 @@ final class CommitRights {
     if (mayTake && (hasMode || old.getIncomplete())) {
       return own;
     }
-    InodeBody.Builder body = own.toBuilder().setMode(old.getMode());
+    InodeBody.Builder body =
+        own.toBuilder().setMode(old.getMode()).setOwnershipSet(old.getOwnershipSet());
     return mayTake && mayBeThisUpload(old)
         ? body.build()
         : body.setOwner(old.getOwner()).setGroup(old.getGroup()).build();

@@ -26,9 +26,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Journals a caller's report of changes in stores, with the records of store events. The deletion
- * of a reported entry passes the mass-delete guard, so the caller needs write access. Sends no
- * request to a store.
+ * Journals a caller's report of changes in stores, with the records of store events. The caller
+ * needs write access, as for the change itself. Sends no request to a store.
  */
 public final class InvalidateOperation implements Operation {
   private final List<NamespacePath> paths;

@@ -194,18 +194,17 @@ public final class SetAttributesOperation implements Operation {
     return attributes;
   }
 
+  /** The saved permissions of an excluded or deleted entry after this change. */
+  InodeBody ofSaved(AppliedView view, Caller caller, InodeBody saved) {
+    checkAllowed(caller, saved);
+    return KeptDirectories.chosen(view, view.mounts().resolve(path), changed(saved, true));
+  }
+
   /**
    * Setting the owner or group needs permission even if the value is unchanged, because the change
    * is still written, here and in the store. As in POSIX, an owner may set both to their current
    * values.
    */
-  /** The saved permissions of an excluded entry after this change. */
-  InodeBody ofHidden(PlanContext context, InodeBody saved) {
-    checkAllowed(context.caller(), saved);
-    return KeptDirectories.chosen(
-        context.view(), context.view().mounts().resolve(path), changed(saved, true));
-  }
-
   private void checkAllowed(Caller caller, InodeBody body) {
     InodeAccess access = InodeAccess.of(body);
     if (request.hasOwner()) {

@@ -9,7 +9,6 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.PutTask;
-import io.cadastre.server.access.Permissions;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.sync.task.TaskRows;
 import io.cadastre.server.transaction.Operation;
@@ -42,9 +41,6 @@ public final class StartLoadOperation implements Operation {
 
   @Override
   public Plan plan(PlanContext context) {
-    if (request.getOverrideGuard()) {
-      Permissions.checkSuperuser(context.caller(), "override the mass-delete guard");
-    }
     // Checks the caller's access to the path.
     context.resolve(path);
     MountTable mounts = context.view().mounts();
@@ -59,7 +55,6 @@ public final class StartLoadOperation implements Operation {
             .setPath(path.toString())
             .setRecursive(request.getRecursive())
             .setForce(true)
-            .setOverrideGuard(request.getOverrideGuard())
             .setUser(context.caller().user())
             .setStartMillis(context.nowMillis())
             .setState(PutTask.State.RUNNING)

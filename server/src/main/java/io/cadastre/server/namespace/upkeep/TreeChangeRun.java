@@ -73,6 +73,10 @@ final class TreeChangeRun {
 
   private long sequence;
   private CompletableFuture<String> loaded;
+
+  /** Null until all entries are changed. */
+  private RetainedChange retained;
+
   private String condition = "";
   private long notedMillis;
   private boolean cancelled;
@@ -144,7 +148,7 @@ final class TreeChangeRun {
     }
     try {
       condition = condition();
-      if (batch.isEmpty() && !begin()) {
+      if (batch.isEmpty() && (retained != null || !begin()) && changeRetained()) {
         ending = PutTask.State.DONE;
       }
     } catch (MetadataException e) {
@@ -154,6 +158,20 @@ final class TreeChangeRun {
       ending = PutTask.State.FAILED;
       failure = e;
     }
+  }
+
+  /** Returns whether the retained permissions are changed too. */
+  private boolean changeRetained() throws InterruptedException {
+    if (retained == null) {
+      NamespacePath top = NamespacePath.of(task.getPath());
+      retained =
+          new RetainedChange(
+              leadership,
+              caller,
+              top,
+              new ChangeEntryOperation(top, change.build(), parts.stores()));
+    }
+    return retained.step();
   }
 
   /** Loads what is missing, in the path's own mount and in those below it. */

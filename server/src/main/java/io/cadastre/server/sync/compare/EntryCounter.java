@@ -75,12 +75,6 @@ public final class EntryCounter {
     return all ? new Size(counts[0], counts[1]) : Size.UNKNOWN;
   }
 
-  /** Entries below an inode, itself not counted; at most the limit. A file has none. */
-  public static long below(AppliedView view, long inodeId, long limit) {
-    Size size = size(view, inodeId, limit);
-    return size.directories() == 0 ? limit : Math.min(limit, size.entries());
-  }
-
   /** The size of a subtree without the mounts in it. */
   public static Size onMount(AppliedView view, SyncRules rules, Resolution top, long maxRows) {
     Size size = size(view, top.id(), maxRows);

@@ -18,7 +18,7 @@ public sealed interface SyncDecision {
     return this instanceof Update;
   }
 
-  /** Whether this removes a file or a subtree, and so must wait for the mass-delete guard. */
+  /** Whether this removes a file or a subtree, and so must wait for the end of the listing. */
   default boolean removes() {
     return this instanceof Delete || (this instanceof Replace replace && replace.wasDirectory());
   }

@@ -206,7 +206,7 @@ public final class SyncRun {
             entries.compare(target, invalid, concurrency);
             // Each removal has its own response, so the failure of another lookup does not put it
             // in doubt.
-            ledger.finishDeletes(own.writer, false);
+            ledger.finishDeletes(own.writer);
           } finally {
             entries.reportFailures();
           }
@@ -303,7 +303,7 @@ public final class SyncRun {
       if (!progress.isClean()) {
         ledger.distrust();
       }
-      ledger.finishDeletes(own.writer, false);
+      ledger.finishDeletes(own.writer);
       if (outcome.isPresent()) {
         ledger.markSelf();
       }
@@ -370,7 +370,7 @@ public final class SyncRun {
         own.writer.returned(doubt.path(), known.get());
       }
     }
-    ledger.finishDeletes(own.writer, subtree && !spent);
+    ledger.finishDeletes(own.writer);
   }
 
   /**

@@ -10,7 +10,6 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.record.proto.StoreChanged;
 import io.cadastre.server.access.Resolution;
-import io.cadastre.server.sync.compare.EntryCounter;
 import io.cadastre.server.sync.freshness.Freshness;
 import io.cadastre.server.sync.run.DifferenceListener;
 import io.cadastre.server.sync.service.SyncService;
@@ -43,14 +42,12 @@ final class AuditFindings implements DifferenceListener {
   record Result(List<StoreChanged> changes, boolean everything) {}
 
   /**
-   * @param lost whether the store no longer has what the namespace has at the path
    * @param version of the namespace's entry when the difference was found
    */
-  private record Candidate(NamespacePath path, StoreChanged change, boolean lost, long version) {}
+  private record Candidate(NamespacePath path, StoreChanged change, long version) {}
 
   private final Leadership leadership;
   private final Freshness freshness;
-  private final long guardCount;
   private final MemoryPool.Account memory;
   // Guarded by this.
   private final Map<NamespacePath, Candidate> candidates = new LinkedHashMap<>();
@@ -59,7 +56,6 @@ final class AuditFindings implements DifferenceListener {
   AuditFindings(Leadership leadership, SyncService sync) {
     this.leadership = leadership;
     this.freshness = sync.freshness(leadership);
-    this.guardCount = sync.settings().guard().count();
     this.memory = sync.settings().runMemory().openFair();
   }
 
@@ -92,8 +88,7 @@ final class AuditFindings implements DifferenceListener {
     // The audit does not enter a new directory, but another mount or cluster may know its entries.
     boolean below =
         kind != Difference.Kind.CHANGED && difference.getInStore() == InodeKind.DIRECTORY;
-    boolean lost = kind == Difference.Kind.ONLY_IN_NAMESPACE || kind == Difference.Kind.OTHER_KIND;
-    return new Candidate(path, InvalidationWriter.changed(place, below), lost, version(view, path));
+    return new Candidate(path, InvalidationWriter.changed(place, below), version(view, path));
   }
 
   /**
@@ -137,33 +132,14 @@ final class AuditFindings implements DifferenceListener {
     return overflowed;
   }
 
-  /**
-   * What is still missed now. Deletes that were announced pass the mass-delete guard, so a loss
-   * that the guard could hold back is not announced entry by entry.
-   */
+  /** What is still missed now. */
   synchronized Result result() {
     try (AppliedView view = leadership.view()) {
       removeCorrected(view);
-      List<NamespacePath> lost =
-          candidates.values().stream().filter(Candidate::lost).map(Candidate::path).toList();
       return new Result(
           candidates.values().stream().map(Candidate::change).distinct().toList(),
-          overflowed || candidates.size() > MAX_CHANGES || exceedGuardCount(view, lost));
+          overflowed || candidates.size() > MAX_CHANGES);
     }
-  }
-
-  private boolean exceedGuardCount(AppliedView view, List<NamespacePath> paths) {
-    long entries = 0;
-    for (int i = 0; i < paths.size() && entries <= guardCount; i++) {
-      entries +=
-          freshness
-              .rules()
-              .resolve(view, paths.get(i))
-              .filter(Resolution::exists)
-              .map(found -> 1 + EntryCounter.below(view, found.id(), guardCount))
-              .orElse(0L);
-    }
-    return entries > guardCount;
   }
 
   /** Forgets the paths that have been invalidated or synced since. */

@@ -72,7 +72,6 @@ public final class EventSamples implements LeaderTask {
           long id = mount.mountId();
           if (view.image(EventRows.TABLE).all().contains(id)
               && !mount.inactive()
-              && !mount.guarded()
               && !rounds.containsKey(id)) {
             int budget = read.containsKey(id) ? requests : 1;
             SamplePicker picker =

@@ -242,8 +242,8 @@ final class InvalidatedMount {
   }
 
   /**
-   * Returns a failure that is worth a retry. A refusal by the store, and deletes that a guard
-   * blocks, are left to the next access, which reports them.
+   * Returns a failure that is worth a retry. A refusal by the store is left to the next access,
+   * which reports it.
    */
   private static Optional<String> failureOf(InvalidationRuns.Run ended) {
     try {

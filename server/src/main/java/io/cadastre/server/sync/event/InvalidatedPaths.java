@@ -149,8 +149,8 @@ public final class InvalidatedPaths implements LeaderTask {
       }
       Map<Long, Compared> next = new TreeMap<>();
       for (MountPoint mount : table.all()) {
-        // Inactive and guarded mounts wait for an operator.
-        if (!mount.inactive() && !mount.guarded()) {
+        // Inactive mounts wait for an operator.
+        if (!mount.inactive()) {
           Compared old = all.get(mount.mountId());
           InvalidatedMount state = old == null ? newState.get() : old.state();
           next.put(mount.mountId(), new Compared(mount, concurrency.applyAsInt(mount) / 2, state));

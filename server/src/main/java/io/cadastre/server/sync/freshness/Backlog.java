@@ -16,8 +16,8 @@ import java.util.Optional;
 
 /**
  * Finds the invalid paths that a background sync should compare. An invalid subtree is compared in
- * one run, because the mass-delete guard must see all of its deletes together. That run lists
- * everything, so it is only for subtrees that were loaded completely. Thread-safe.
+ * one run. That run lists everything, so it is only for subtrees that were loaded completely.
+ * Thread-safe.
  *
  * <p>Keys that a client has written under a lease are left to their first reader, so that such a
  * write costs no more requests than on the bare store. So are open uploads, and the directories

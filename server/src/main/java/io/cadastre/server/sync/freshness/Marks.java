@@ -567,11 +567,6 @@ public final class Marks {
         || (listed != null && listed.millis() > LOADED_MILLIS && listed.index() >= since);
   }
 
-  /** Whether all entries of a directory were invalidated after its last listing. */
-  static boolean areAllEntriesInvalid(DirectoryState state) {
-    return Overrides.ofEntries(state) > state.childrenIndex();
-  }
-
   /** Collects what the path and its ancestors record, but nothing from inside the path. */
   private Found find(
       AppliedView view, Resolution target, NamespacePath mountPoint, SyncDepth depth) {

@@ -3,11 +3,9 @@ package io.cadastre.server.sync.freshness;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.StoreChanged;
-import io.cadastre.journal.store.DirectoryRow;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
-import io.cadastre.journal.store.SyncRow;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.cache.DirectoryState;
 import io.cadastre.server.cache.Overrides;
@@ -30,45 +28,9 @@ public record StaleEntries(
   /** One lookup takes about as long as listing this many entries. */
   private static final int ENTRIES_PER_LOOKUP = 100;
 
-  private static StaleEntries journaled(AppliedView view, long directoryId) {
-    return new StaleEntries(view, null, directoryId, DirectoryState.read(view, directoryId));
-  }
-
   /** Whether listing a directory costs less than looking up this many of its entries. */
   static boolean areMany(int names, Resolution directory) {
     return names > Math.max(FEW, InodeRow.childCount(directory.row()) / ENTRIES_PER_LOOKUP);
-  }
-
-  /** Whether anything was ever invalidated. */
-  public static boolean areAnywhere(AppliedView view) {
-    return SyncRow.of(view, InodeRow.ROOT_ID).belowIndex() > 0;
-  }
-
-  /** Whether this entry was invalidated by name, or as part of a named entry above it. */
-  public static boolean wasAnnounced(AppliedView view, long directoryId, String name) {
-    StaleEntries entries = journaled(view, directoryId);
-    if (entries.since(name) > 0
-        || (Marks.areAllEntriesInvalid(entries.state)
-            && !SyncRow.of(view, directoryId).unannounced())) {
-      return true;
-    }
-    long id = directoryId;
-    long below = Overrides.ofSubtree(entries.state).invalidated();
-    while (id != InodeRow.ROOT_ID) {
-      byte[] row = view.get(Family.DIRECTORIES, KeyLayout.id(id));
-      if (row == null) {
-        return false;
-      }
-      DirectoryRow directory = DirectoryRow.decode(row);
-      StaleEntries above = journaled(view, directory.parentId());
-      long since = above.since(KeyLayout.text(directory.name()));
-      if (since > 0 && since == below) {
-        return true;
-      }
-      id = directory.parentId();
-      below = Overrides.ofSubtree(above.state).invalidated();
-    }
-    return false;
   }
 
   /**

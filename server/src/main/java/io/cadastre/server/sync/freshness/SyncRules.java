@@ -250,9 +250,9 @@ public final class SyncRules {
         .filter(below -> !below.equals(path));
   }
 
-  /** Why a mount's known entries may be stale: its guard, or missing events; otherwise empty. */
+  /** Why a mount's known entries may be stale, such as missing events; otherwise empty. */
   public String staleReason(MountPoint mount) {
-    return mount.guarded() ? "GUARDED: " + mount.guardReason() : staleMounts.of(mount.mountId());
+    return staleMounts.of(mount.mountId());
   }
 
   /**

@@ -10,6 +10,7 @@ import io.cadastre.server.access.HiddenEntries;
 import io.cadastre.server.access.PathResolver;
 import io.cadastre.server.access.Permissions;
 import io.cadastre.server.access.Resolution;
+import io.cadastre.server.access.RetainedAttributes;
 import io.cadastre.server.effects.LeaseWriters;
 import io.cadastre.server.effects.WriteLeases;
 import io.cadastre.server.mount.LoadedOwnership;
@@ -52,6 +53,7 @@ public record KeyAccess(AppliedView view, PathResolver resolver, Caller caller) 
       return Optional.of(known).filter(Resolution::exists);
     }
     checkInherited(key, found);
+    RetainedAttributes.checkRead(view, known, path, !key.isFile(), caller);
     if (key.isFile() && WriteLeases.isHeld(view, path)) {
       LeaseWriters.ofAnother(view, known, caller)
           .ifPresent(
@@ -66,6 +68,7 @@ public record KeyAccess(AppliedView view, PathResolver resolver, Caller caller) 
     checkDeepest(found, Permissions.WRITE | Permissions.EXECUTE);
     InodeAccess directory = deepest(found);
     checkHidesNoFile(key, found);
+    RetainedAttributes.checkUpload(view, found, caller);
     if (key.isFile() && WriteLeases.isHeld(view, key.entry())) {
       LeaseWriters.checkMayJoin(view, resolve(key.entry()), caller);
     }
@@ -119,6 +122,7 @@ public record KeyAccess(AppliedView view, PathResolver resolver, Caller caller) 
       return Optional.of(known).filter(Resolution::exists);
     }
     checkInherited(prefix, found);
+    RetainedAttributes.checkRead(view, known, prefix.directory(), true, caller);
     return Optional.empty();
   }
 

@@ -261,10 +261,8 @@ public final class Ledger implements AutoCloseable {
     }
   }
 
-  /**
-   * Writes the held deletes unless a guard blocks them, and then the marks that waited for them.
-   */
-  public void finishDeletes(Decisions writer, boolean recursive) throws InterruptedException {
+  /** Writes the held deletes, and then the marks that waited for them. */
+  public void finishDeletes(Decisions writer) throws InterruptedException {
     if (!context.isOnMount(target)) {
       distrust();
       context
@@ -279,9 +277,7 @@ public final class Ledger implements AutoCloseable {
       deletes.drop(delete -> true);
     } else {
       dropKept();
-      // With a guard override, the run may skip fresh parts.
-      boolean complete = oldestSkipped.get() == Long.MAX_VALUE || context.how().overrideGuard();
-      deletes.finish(writer, recursive && target.isRoot() && complete);
+      deletes.finish(writer);
     }
     kept.clear();
     replaced.clear();

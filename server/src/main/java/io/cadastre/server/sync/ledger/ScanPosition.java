@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 
 /**
  * The keys of a flat load that a new leader would have to list: those not compared yet, and those
- * whose comparison left something that only this leader's memory holds. So the new leader holds all
- * deletes of the whole load when the mass-delete guard decides. Guarded by its {@link Scan}.
+ * whose comparison left something that only this leader's memory holds. Guarded by its {@link
+ * Scan}.
  */
 public final class ScanPosition {
   /** Beyond this, finished keys in the middle of an interval stay in it, and are listed again. */
@@ -67,8 +67,6 @@ public final class ScanPosition {
       if (position == null
           || position.getTopId() != topId
           || position.getBeginIndex() < view.timeRepairs().index()
-          // Only a comparison that began after the guard tripped may clear it.
-          || top.mount().guardMillis() >= position.getBeginMillis()
           || !PlaceCheck.isInPlace(context, view, top, topId, position.getBeginIndex())) {
         return Optional.empty();
       }
@@ -143,11 +141,7 @@ public final class ScanPosition {
   FlatPosition toProto(ToLongFunction<String> foundIds) {
     SyncProgress progress = context.progress();
     FlatPosition.Builder position =
-        begin.toBuilder()
-            .setCreated(
-                progress.positions().createdEarlier(begin.getMountId())
-                    + progress.sum(Count.CREATED))
-            .setFilesToRepeat(Math.max(0, progress.sum(Count.FILES) - finishedFiles));
+        begin.toBuilder().setFilesToRepeat(Math.max(0, progress.sum(Count.FILES) - finishedFiles));
     for (KeyRange range : remaining.values()) {
       FlatPosition.Range.Builder stored =
           position.addRemainingBuilder().setAfter(range.startAfter());

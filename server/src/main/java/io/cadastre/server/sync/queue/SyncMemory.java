@@ -10,7 +10,6 @@ import io.cadastre.server.sync.freshness.MarkBuffer;
 import io.cadastre.server.sync.freshness.Marks;
 import io.cadastre.server.sync.freshness.SyncRules;
 import io.cadastre.server.sync.run.Observations;
-import io.cadastre.server.sync.run.RecentDeletes;
 import io.cadastre.server.sync.run.SpanDigests;
 import io.cadastre.server.sync.run.UnreportedChanges;
 import io.cadastre.server.transaction.Failpoints;
@@ -36,8 +35,7 @@ public final class SyncMemory {
       Freshness freshness,
       Observations observations,
       SpanDigests digests,
-      UnreportedChanges unreported,
-      RecentDeletes recentDeletes) {}
+      UnreportedChanges unreported) {}
 
   public SyncMemory(
       int maxAbsentPaths,
@@ -82,8 +80,7 @@ public final class SyncMemory {
               freshness,
               new Observations(),
               new SpanDigests(),
-              new UnreportedChanges(),
-              new RecentDeletes());
+              new UnreportedChanges());
     }
     return term;
   }

@@ -303,7 +303,6 @@ public final class SyncQueue {
               term.observations(),
               term.digests(),
               term.unreported(),
-              term.recentDeletes(),
               new RunState(),
               memory.failpoints());
       request
@@ -341,8 +340,7 @@ public final class SyncQueue {
   }
 
   /**
-   * Returns the mount's current state. Its options and its guard may have changed while the run was
-   * queued.
+   * Returns the mount's current state. Its options may have changed while the run was queued.
    *
    * @throws MetadataException BUSY if the path is no longer on this mount; a retry finds the new
    *     one

@@ -9,7 +9,6 @@ import io.cadastre.server.sync.source.KeyRange;
 import io.cadastre.server.sync.source.Page;
 import io.cadastre.server.sync.source.Span;
 import io.cadastre.server.sync.write.Decisions;
-import io.cadastre.server.sync.write.EmptyRoot;
 import io.cadastre.server.sync.write.SyncWriter;
 import io.cadastre.ufs.spi.KeyNote;
 import java.util.ArrayList;
@@ -150,19 +149,7 @@ public final class Reconciler {
 
   private boolean mayBeEmpty(Scan scan, Page page) throws InterruptedException {
     SyncTarget top = scan.top();
-    if (top.isRoot()) {
-      boolean whole = page.after().isEmpty() && page.upTo() == null;
-      // The guard checks the root before it writes deletes.
-      boolean guarded = context.how().guardsDeletes();
-      if (!context.how().overrideGuard()
-          && (whole || (!guarded && context.isListedEmpty(top)))
-          && EmptyRoot.holdsDeletes(context, top.path(), false)) {
-        ledger.distrust();
-        return false;
-      }
-      return true;
-    }
-    if (!page.flat() || scan.isPartial()) {
+    if (top.isRoot() || !page.flat() || scan.isPartial()) {
       return true;
     }
     // An object of the same name replaces even a kept directory.

@@ -34,11 +34,6 @@ public final class LoadPositions {
     return Optional.ofNullable(earlier.get(mountId));
   }
 
-  /** Entries that earlier leaders have created on this mount during the load. */
-  public long createdEarlier(long mountId) {
-    return earlier(mountId).map(FlatPosition::getCreated).orElse(0L);
-  }
-
   /**
    * Registers the listing of a mount.
    *

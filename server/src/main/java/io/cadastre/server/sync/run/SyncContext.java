@@ -24,7 +24,6 @@ import io.cadastre.ufs.spi.RequestCause;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsException;
-import io.cadastre.ufs.spi.UfsListing;
 import io.cadastre.ufs.spi.UfsStatus;
 import java.time.Duration;
 import java.util.Optional;
@@ -62,7 +61,6 @@ public record SyncContext(
     Observations observations,
     SpanDigests digests,
     UnreportedChanges unreported,
-    RecentDeletes recentDeletes,
     RunState run,
     Failpoints failpoints) {
   /**
@@ -77,10 +75,9 @@ public record SyncContext(
   /**
    * How a run works.
    *
-   * @param overrideGuard whether deletes bypass the mass-delete guard
    * @param deadlineNanos when the caller stops waiting; bounds each request to the store
    */
-  public record How(Origin origin, SyncMode mode, boolean overrideGuard, long deadlineNanos) {
+  public record How(Origin origin, SyncMode mode, long deadlineNanos) {
     /** In effect, no deadline. Only the run's requests to the store time out. */
     public static final long WITHOUT_END_NANOS = TimeUnit.DAYS.toNanos(365);
 
@@ -109,21 +106,16 @@ public record SyncContext(
     }
 
     public static How accessing(long deadlineNanos) {
-      return new How(Origin.ACCESS, SyncMode.COMPARE, false, deadlineNanos);
+      return new How(Origin.ACCESS, SyncMode.COMPARE, deadlineNanos);
     }
 
     /** A comparison without a deadline. */
     public static How background(Origin origin) {
-      return new How(origin, SyncMode.COMPARE, false, withoutEnd());
+      return new How(origin, SyncMode.COMPARE, withoutEnd());
     }
 
     public static long withoutEnd() {
       return System.nanoTime() + WITHOUT_END_NANOS;
-    }
-
-    /** Whether the mass-delete guard judges the run's deletes. */
-    public boolean guardsDeletes() {
-      return mode.writes() && !overrideGuard;
     }
 
     public boolean onAccess() {
@@ -253,24 +245,6 @@ public record SyncContext(
   /** Reports a path whose lookup has failed. */
   public void fail(NamespacePath path, StoreLookup.Unknown unknown) {
     progress.fail(path, unknown.cause().kind().errorCode(), unknown.reason());
-  }
-
-  /**
-   * Whether the store lists nothing at all in a directory.
-   *
-   * @throws UfsException if it cannot be listed
-   */
-  public boolean isListedEmpty(SyncTarget directory) throws InterruptedException {
-    return retries.call(directory, () -> listsNothing(directory));
-  }
-
-  private boolean listsNothing(SyncTarget directory) {
-    progress.add(Count.LISTINGS);
-    try (UfsListing listing =
-        directory.store().list(directory.storePath(), null, storeDeadline())) {
-      UfsListing.Page page = listing.next(storeDeadline());
-      return page.entries().isEmpty() && page.unreadable().isEmpty() && page.last();
-    }
   }
 
   /** A lookup that is repeated as {@link #retries} allows. The caller must hold no path lock. */

@@ -30,9 +30,6 @@ public final class SyncProgress {
   private static final int MAX_FAILURES = 1_000;
   private static final int MAX_DIFFERENCES = 10_000;
 
-  /** Limits the combined reasons of guarded mounts. {@code fs mounts} shows them all. */
-  private static final int MAX_CONDITION_CHARS = 2_000;
-
   /** Failures that keep their code if nothing else has failed: permanent ones, and contention. */
   private static final List<ErrorCode> SPECIFIC =
       List.of(
@@ -52,7 +49,6 @@ public final class SyncProgress {
   private final List<SyncFailure> odd = new ArrayList<>();
   private volatile boolean missedAny;
   private List<String> differences = new ArrayList<>();
-  private volatile String condition = "";
 
   /** How many failures of each code have blocked a path. */
   private final Map<ErrorCode, Long> blockingCodes = new EnumMap<>(ErrorCode.class);
@@ -156,7 +152,6 @@ public final class SyncProgress {
       each.forget(named, codes);
     }
     missedAny = false;
-    condition = "";
     covered = List.of();
     positions.forget(mountId);
   }
@@ -333,33 +328,13 @@ public final class SyncProgress {
     return taken;
   }
 
-  public synchronized void condition(String text) {
-    condition = text;
-    if (whole != null) {
-      whole.addCondition(text);
-    }
-  }
-
-  private synchronized void addCondition(String text) {
-    if (condition.isEmpty()) {
-      condition = text;
-    } else if (condition.length() < MAX_CONDITION_CHARS) {
-      condition += "; " + text;
-    }
-  }
-
-  /** The reason why deletes are held back; empty if they are not. */
-  public String condition() {
-    return condition;
-  }
-
   public boolean isClean() {
-    return sum(Count.FAILED) == 0 && condition.isEmpty();
+    return sum(Count.FAILED) == 0;
   }
 
   /** Whether every entry that can be mirrored was read, so that the run may write its mark. */
   public boolean isWhole() {
-    return !isBlocked() && !missedAny && condition.isEmpty();
+    return !isBlocked() && !missedAny;
   }
 
   /** The first failures, at most 1,000. Single unreadable entries come last. */
@@ -403,7 +378,6 @@ public final class SyncProgress {
             .setStoreListings(sum(Count.LISTINGS))
             .setStoreLookups(sum(Count.LOOKUPS))
             .setQueuedDirectories(sum(Count.QUEUED))
-            .setCondition(condition)
             .setExpectedDirectories(expectedDirectories)
             .setExpectedFiles(expectedFiles)
             .setRetryReason(retryReason)

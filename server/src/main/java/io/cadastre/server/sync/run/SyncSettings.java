@@ -20,7 +20,6 @@ import java.nio.file.Path;
 public record SyncSettings(
     int batchRecords,
     int batchesInFlight,
-    Guard guard,
     int deletesInMemory,
     long deletesSpillBytes,
     Path spillDirectory,
@@ -60,20 +59,6 @@ public record SyncSettings(
 
     public Ranges atMost(int limit) {
       return new Ranges(initial, Math.min(max, limit), threads);
-    }
-  }
-
-  /**
-   * The mass-delete guard trips above both limits.
-   *
-   * @param count of entries, descendants included
-   * @param share of the mount's entries
-   * @param periodMillis for which the deletes of several runs add up
-   */
-  public record Guard(long count, double share, long periodMillis) {
-    /** How many entries syncs may delete from a mount of this size. */
-    public long limit(long entries) {
-      return Math.max(count, (long) (share * entries));
     }
   }
 }

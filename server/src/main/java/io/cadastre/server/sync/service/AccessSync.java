@@ -251,7 +251,7 @@ final class AccessSync implements Awaited {
           read.mount().mount(),
           read.path(),
           read.depth(),
-          new How(origin, SyncMode.COMPARE, false, callers.untilNanos()),
+          new How(origin, SyncMode.COMPARE, callers.untilNanos()),
           demand,
           run -> run.outlivingCallers().limitedToEntries(due.query().maxEntries()).run(),
           due.query().window());
@@ -339,6 +339,6 @@ final class AccessSync implements Awaited {
           code,
           cause + ", so the result would be staler than requested: " + progress.firstFailure());
     }
-    return progress.condition().isEmpty() ? progress.firstFailure() : progress.condition();
+    return progress.firstFailure();
   }
 }

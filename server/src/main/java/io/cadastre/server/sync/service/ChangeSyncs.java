@@ -18,7 +18,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Syncs what one change or command needs, before it is planned on the leader. Each method returns a
- * stale reason, such as the guard's. A failed sync fails the change, whatever its options say.
+ * stale reason, such as that of failing events. A failed sync fails the change, whatever its
+ * options say.
  */
 public record ChangeSyncs(
     AccessSync.Parts parts,

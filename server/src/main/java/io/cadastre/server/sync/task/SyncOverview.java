@@ -64,7 +64,6 @@ public final class SyncOverview {
                 .setPath(request.getPath())
                 .setRecursive(request.getRecursive())
                 .setForce(true)
-                .setOverrideGuard(request.getOverrideGuard())
                 .setUser(caller.user())
                 .setStartMillis(nowMillis),
             load.progress());
@@ -79,7 +78,6 @@ public final class SyncOverview {
               .setPath(NamespacePath.of(request.getPath()).toString())
               .setRecursive(true)
               .setForce(true)
-              .setOverrideGuard(request.getOverrideGuard())
               .setUser(caller.user())
               .setStartMillis(nowMillis)
               .setState(PutTask.State.RUNNING)
@@ -140,7 +138,7 @@ public final class SyncOverview {
     LoadMetadataProgress.Builder progress =
         TaskRows.progress(run.map(TaskRun::counts).orElse(task.getCounts()))
             .setFinished(!TaskRows.isOpen(task))
-            .setCondition(run.map(r -> r.progress().condition()).orElse(task.getCondition()));
+            .setCondition(task.getCondition());
     run.ifPresent(r -> r.show(progress));
     if (failures) {
       run.map(TaskRun::failures)
@@ -154,7 +152,6 @@ public final class SyncOverview {
             .setPath(task.getPath())
             .setRecursive(task.getRecursive())
             .setForce(task.getForce())
-            .setOverrideGuard(task.getOverrideGuard())
             .setUser(task.getUser())
             .setStartMillis(task.getStartMillis())
             .setState(state(task, run.isPresent()))

@@ -215,11 +215,7 @@ public final class SyncSchedules implements LeaderTask {
     String result =
         failure != null
             ? MetadataExceptions.unwrap(failure).code().name()
-            : load.progress().isClean()
-                ? "OK"
-                : load.progress().condition().isEmpty()
-                    ? ErrorCode.PARTIAL.name()
-                    : ErrorCode.GUARDED.name();
+            : load.progress().isClean() ? "OK" : ErrorCode.PARTIAL.name();
     book.ended(path, result, leadership.clock().millis());
   }
 

@@ -132,11 +132,7 @@ final class TaskRun {
   }
 
   private PutTask.Builder counted(PutTask row) {
-    return row.toBuilder()
-        .setCounts(counts())
-        .clearFailures()
-        .addAllFailures(failures())
-        .setCondition(progress.condition());
+    return row.toBuilder().setCounts(counts()).clearFailures().addAllFailures(failures());
   }
 
   /** The row of a load that has ended. */
@@ -157,9 +153,7 @@ final class TaskRun {
               .orElseGet(() -> TaskFailure.newBuilder().setCode(ErrorCode.INTERNAL.name()).build());
       return failed(ended, first.getCode(), first.getMessage());
     }
-    return ended
-        .setState(progress.condition().isEmpty() ? PutTask.State.DONE : PutTask.State.GUARDED)
-        .build();
+    return ended.setState(PutTask.State.DONE).build();
   }
 
   static PutTask failed(PutTask.Builder row, String code, String message) {

@@ -57,15 +57,9 @@ public final class Loads {
       Leadership leadership,
       NamespacePath path,
       boolean recursive,
-      boolean overrideGuard,
       boolean dryRun,
       long deadlineNanos) {
-    How how =
-        new How(
-            How.Origin.LOAD,
-            dryRun ? SyncMode.REPORT : SyncMode.COMPARE,
-            overrideGuard,
-            deadlineNanos);
+    How how = new How(How.Origin.LOAD, dryRun ? SyncMode.REPORT : SyncMode.COMPARE, deadlineNanos);
     return begin(leadership, new SyncProgress(), path, recursive, how, mount -> Demand.EVERYTHING);
   }
 
@@ -82,7 +76,7 @@ public final class Loads {
         SyncProgress.resuming(task.getForce() ? task.getPositionsList() : List.of()),
         NamespacePath.of(task.getPath()),
         task.getRecursive(),
-        new How(How.Origin.LOAD, SyncMode.COMPARE, task.getOverrideGuard(), How.withoutEnd()),
+        new How(How.Origin.LOAD, SyncMode.COMPARE, How.withoutEnd()),
         mount ->
             memory
                 .freshness(leadership)
@@ -98,7 +92,7 @@ public final class Loads {
   public Load compare(
       Leadership leadership, NamespacePath path, boolean recursive, DifferenceListener listener) {
     // A dry run deletes nothing, so it reports an empty root like any other difference.
-    How how = new How(How.Origin.LOAD, SyncMode.REPORT, true, How.withoutEnd());
+    How how = new How(How.Origin.LOAD, SyncMode.REPORT, How.withoutEnd());
     return begin(
         leadership, new SyncProgress(listener), path, recursive, how, mount -> Demand.EVERYTHING);
   }
@@ -127,7 +121,7 @@ public final class Loads {
   public Load audit(Leadership leadership, NamespacePath path, DifferenceListener listener) {
     queue.admit();
     SyncProgress progress = new SyncProgress(listener);
-    How how = new How(How.Origin.AUDIT, SyncMode.REPORT, false, How.withoutEnd());
+    How how = new How(How.Origin.AUDIT, SyncMode.REPORT, How.withoutEnd());
     return new Load(
         progress, run(leadership, progress, path, true, how, mount -> Demand.EVERYTHING));
   }

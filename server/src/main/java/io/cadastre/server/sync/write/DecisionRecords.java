@@ -5,11 +5,13 @@ import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.apply.RetainedRows;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.server.access.Resolution;
+import io.cadastre.server.access.RetainedAttributes;
 import io.cadastre.server.effects.Invalidations;
 import io.cadastre.server.effects.LeaseWriters;
 import io.cadastre.server.effects.WriteLeases;
@@ -94,6 +96,8 @@ final class DecisionRecords {
         return records;
       }
       records.addAll(saved.get());
+    } else if (row != null && !pending.decision().isUpdate()) {
+      records.addAll(Retention.of(context, view, pending, InodeRow.body(row)));
     }
     new EventEvidence(context, view).note(pending, row);
     records.addAll(planned(view, pending, row));
@@ -176,7 +180,7 @@ final class DecisionRecords {
       if (view.formatLevel() < FormatVersion.CREATE_INODES) {
         records.addAll(create(view, pending, status));
       } else {
-        byte[] row = row(view, pending, status);
+        byte[] row = row(view, pending, status, records);
         names.add(status.name().getBytes(StandardCharsets.UTF_8));
         rows.add(row);
         records.addAll(arrival(view, pending, row));
@@ -196,8 +200,8 @@ final class DecisionRecords {
   }
 
   private List<JournalRecord> create(AppliedView view, Pending pending, UfsStatus status) {
-    byte[] row = row(view, pending, status);
     List<JournalRecord> records = new ArrayList<>();
+    byte[] row = row(view, pending, status, records);
     records.add(Records.create(pending.directoryId(), status.name(), row, 0));
     records.addAll(arrival(view, pending, row));
     return records;
@@ -226,7 +230,11 @@ final class DecisionRecords {
         : List.of(Records.mark(PutSyncMark.Depth.SUBTREE, InodeRow.id(row), 0, since));
   }
 
-  private byte[] row(AppliedView view, Pending pending, UfsStatus status) {
+  /**
+   * @param records receives the removal of the attributes that were retained for the name
+   */
+  private byte[] row(
+      AppliedView view, Pending pending, UfsStatus status, List<JournalRecord> records) {
     long now = context.leadership().clock().millis();
     InodeBody body =
         StoreRows.created(
@@ -239,8 +247,22 @@ final class DecisionRecords {
           parent.isPresent()
               ? LoadedOwnership.inherited(parent.get(), status.isDirectory()).applyTo(body)
               : body.toBuilder().clearOwner().clearGroup().build();
+    }
+    Optional<RetainedRows.Row> retained = Retention.find(view, pending, status.isDirectory());
+    if (retained.isPresent()) {
+      body = Retention.restored(body, retained.get().body());
+      records.add(RetainedRows.drop(retained.get().name()));
+    }
+    if (!holds(pending).ownership()) {
       if (WriteLeases.isHeld(view, pending.path())) {
-        body = claimed(view, pending, body);
+        InodeBody claimed = claimed(view, pending, body);
+        // The object may be a new version of the private file, and not the upload.
+        boolean staysWithOwner =
+            retained
+                .map(RetainedRows.Row::body)
+                .filter(old -> RetainedAttributes.hasPermissions(old) && Retention.isPrivate(old))
+                .isPresent();
+        body = staysWithOwner ? claimed.toBuilder().setOwner(body.getOwner()).build() : claimed;
       }
       body = SavedPermissions.restored(view, pending, body);
     }
@@ -330,15 +352,17 @@ final class DecisionRecords {
   }
 
   /**
-   * Ends the saved permissions of a name that is no longer excluded, and that gets no entry from
-   * its store.
+   * Ends the saved permissions of an excluded name that its store no longer has.
    *
    * @param kept whether it is a directory that returns without any key
    */
-  List<JournalRecord> ofUnlisted(AppliedView view, Pending pending, boolean kept) {
+  List<JournalRecord> ofUnlisted(AppliedView view, Pending pending, InodeBody saved, boolean kept) {
     String name = pending.decision().name();
-    return kept
-        ? mended(create(view, pending, UfsStatus.impliedDirectory(name)))
-        : List.of(Records.dropHidden(pending.directoryId(), name));
+    if (kept) {
+      return mended(create(view, pending, UfsStatus.impliedDirectory(name)));
+    }
+    List<JournalRecord> records = new ArrayList<>(Retention.of(context, view, pending, saved));
+    records.add(Records.dropHidden(pending.directoryId(), name));
+    return records;
   }
 }

@@ -32,7 +32,7 @@ public abstract sealed class Decisions permits SyncWriter, DifferenceReporter {
    * Returns the kind that the run's mode needs.
    *
    * @param pace throttles the calling thread; null if it never pauses
-   * @param deletes holds removals for the mass-delete guard
+   * @param deletes holds removals until the listing has ended
    */
   public static Decisions of(SyncContext context, SyncPace.Worker pace, Consumer<Pending> deletes) {
     return context.mode().writes()
@@ -57,7 +57,7 @@ public abstract sealed class Decisions permits SyncWriter, DifferenceReporter {
    */
   public abstract void mayHaveSkipped(long directoryId) throws InterruptedException;
 
-  /** Carries a decision out, or keeps it for the mass-delete guard if it is a removal. */
+  /** Carries a decision out, or holds it if it is a removal. */
   public final void accept(Pending pending) throws InterruptedException {
     if (pending.decision().removes()) {
       deletes.accept(pending);
@@ -77,10 +77,7 @@ public abstract sealed class Decisions permits SyncWriter, DifferenceReporter {
   /** Returns when every decision so far has taken effect. */
   public abstract void finish() throws InterruptedException;
 
-  /**
-   * Removes the entries of a directory that had to stay. The mass-delete guard has counted them
-   * with the directory.
-   */
+  /** Removes the entries of a directory that had to stay. */
   final void removeEntries(Pending removal) throws InterruptedException {
     SyncTarget directory = removal.directory().at(removal.path());
     long id = removal.decision().inodeId();

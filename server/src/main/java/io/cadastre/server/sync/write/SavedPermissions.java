@@ -7,7 +7,6 @@ import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.HiddenRows;
-import io.cadastre.journal.raft.JournalWriter;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
@@ -16,11 +15,8 @@ import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.server.mount.LoadedOwnership;
 import io.cadastre.server.sync.run.SyncContext;
-import io.cadastre.server.transaction.MetadataExceptions;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 
 /**
  * Saves the permissions of an excluded entry and its subtree in {@link HiddenRows}, before a sync
@@ -31,7 +27,6 @@ import java.util.concurrent.CompletionException;
  * again. Used once, under the entry's lock.
  */
 final class SavedPermissions {
-  private static final int MAX_APPEND_BYTES = JournalWriter.MAX_OPERATION_BYTES / 4;
   private static final int FILE_MODE = 0644;
   private static final int DIRECTORY_MODE = 0755;
 
@@ -40,8 +35,7 @@ final class SavedPermissions {
   private final Pending removal;
   private final boolean inherits;
   private final InodeAccess mountPoint;
-  private final List<JournalRecord> records = new ArrayList<>();
-  private int bytes;
+  private final EarlyRecords records;
   private boolean unsupported;
 
   /** A directory on the way. It gets a hidden row when the first entry below it needs one. */
@@ -76,6 +70,7 @@ final class SavedPermissions {
     this.context = context;
     this.view = view;
     this.removal = removal;
+    this.records = new EarlyRecords(context.leadership());
     this.inherits = LoadedOwnership.isInherited(removal.directory().mount());
     this.mountPoint = InodeAccess.of(bodyOf(removal.directory().mount().path()));
   }
@@ -96,7 +91,7 @@ final class SavedPermissions {
         .orElse(body);
   }
 
-  private static InodeBody permissions(InodeBody.Builder to, InodeBody from) {
+  static InodeBody permissions(InodeBody.Builder to, InodeBody from) {
     return to.setOwner(from.getOwner())
         .setGroup(from.getGroup())
         .setMode(from.getMode())
@@ -122,7 +117,7 @@ final class SavedPermissions {
     Level directory = new Level(null, "", bodyOf(removal.directory().path()));
     directory.hiddenId = removal.directoryId();
     visit(new Level(directory, name, InodeRow.body(row)));
-    return unsupported ? Optional.empty() : Optional.of(records);
+    return unsupported ? Optional.empty() : Optional.of(records.rest());
   }
 
   private void visit(Level entry) {
@@ -166,16 +161,8 @@ final class SavedPermissions {
 
   private void add(JournalRecord record) {
     unsupported = view.formatLevel() < FormatVersion.HIDDEN_ENTRIES;
-    if (bytes > MAX_APPEND_BYTES && !unsupported) {
-      try {
-        context.leadership().appendBlocking(List.copyOf(records)).join();
-      } catch (CompletionException e) {
-        throw MetadataExceptions.unwrap(e);
-      }
-      records.clear();
-      bytes = 0;
+    if (!unsupported) {
+      records.add(record);
     }
-    records.add(record);
-    bytes += record.getSerializedSize();
   }
 }

@@ -4,7 +4,7 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.Records;
+import io.cadastre.journal.apply.HiddenRows;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
@@ -54,6 +54,7 @@ final class SecondPass {
   private final Set<Long> directories = new HashSet<>();
   private final List<Pending> kept = new ArrayList<>();
   private long heldSinceNanos;
+  private int bytes;
 
   /** A lookup, and the state index before it. */
   private record Response(StoreLookup lookup, long index) {}
@@ -100,6 +101,7 @@ final class SecondPass {
       held.clear();
       decisions.takeMade();
       records.clear();
+      bytes = 0;
       directories.clear();
     }
   }
@@ -172,7 +174,7 @@ final class SecondPass {
         } else {
           decide(next.getKey(), next.getValue(), Optional.of(new Response(lookup, index)));
         }
-        if (records.size() >= context.settings().batchRecords() / 2) {
+        if (isLarge()) {
           send();
         }
       }
@@ -190,9 +192,13 @@ final class SecondPass {
     return taken;
   }
 
-  private boolean isFull() {
+  private boolean isLarge() {
     return records.size() >= context.settings().batchRecords() / 2
-        || !held.isEmpty() && System.nanoTime() - heldSinceNanos >= HELD_NANOS;
+        || bytes >= EarlyRecords.MAX_APPEND_BYTES;
+  }
+
+  private boolean isFull() {
+    return isLarge() || !held.isEmpty() && System.nanoTime() - heldSinceNanos >= HELD_NANOS;
   }
 
   private void send() throws InterruptedException {
@@ -200,6 +206,7 @@ final class SecondPass {
     held.clear();
     inFlight.send(List.copyOf(records), locks, Set.copyOf(directories), decisions.takeMade());
     records.clear();
+    bytes = 0;
     directories.clear();
   }
 
@@ -248,6 +255,7 @@ final class SecondPass {
     if (!made.isEmpty()) {
       held.add(locks);
       records.addAll(made);
+      bytes += made.stream().mapToInt(JournalRecord::getSerializedSize).sum();
       directories.add(pending.directoryId());
     }
   }
@@ -305,15 +313,14 @@ final class SecondPass {
         made.addAll(plan(view, pending, decision.get(), index, row));
       } else {
         context.progress().add(Count.SKIPPED);
-        names
-            .returning(path.name())
+        boolean excluded = names.excludes(path.name());
+        HiddenRows.find(view, pending.directoryId(), path.name())
+            .filter(saved -> !excluded || pending.decision() instanceof SyncDecision.Return)
             .ifPresent(
                 saved ->
                     made.addAll(
-                        decisions.ofUnlisted(view, pending, row == null && names.keeps(saved))));
-        if (pending.decision() instanceof SyncDecision.Return && names.excludes(path.name())) {
-          made.add(Records.dropHidden(pending.directoryId(), path.name()));
-        }
+                        decisions.ofUnlisted(
+                            view, pending, saved, !excluded && row == null && names.keeps(saved))));
       }
       if (hasReturned(pending, row, lookup)) {
         made.addAll(evidence.ofReturned(view, path, InodeRow.id(row)));
@@ -327,8 +334,7 @@ final class SecondPass {
     Pending revised = pending.revised(decision, index);
 
     if (decision.removes() && !pending.decision().removes()) {
-      // The mass-delete guard has not seen this removal. It is written after the directory's mark
-      // would be.
+      // Like every removal, it waits for the end of the listing, so the directory gets no mark.
       context.unsettled().add(pending.directoryId());
       deletes.accept(revised);
       return List.of();

@@ -258,17 +258,19 @@ public final class SyncWriter extends Decisions {
   }
 
   private void lock(List<Pending> taken, Deque<Locked> locked) {
-    for (int from = 0; from < taken.size(); ) {
-      int to = endOfRun(taken, from);
-      lockRun(List.copyOf(taken.subList(from, to)), locked);
-      from = to;
+    try (AppliedView view = context.leadership().view()) {
+      for (int from = 0; from < taken.size(); ) {
+        int to = endOfRun(view, taken, from);
+        lockRun(List.copyOf(taken.subList(from, to)), locked);
+        from = to;
+      }
     }
   }
 
   /** Finds the end of a run. Creates in one directory are checked and journaled together. */
-  private static int endOfRun(List<Pending> taken, int from) {
+  private static int endOfRun(AppliedView view, List<Pending> taken, int from) {
     Pending first = taken.get(from);
-    int bytes = bytesOf(first);
+    int bytes = bytesOf(view, first);
     int to = from + 1;
     for (; to < taken.size() && bytes < MAX_APPEND_BYTES / 2; to++) {
       Pending next = taken.get(to);
@@ -281,14 +283,18 @@ public final class SyncWriter extends Decisions {
               < 0)) {
         break;
       }
-      bytes += bytesOf(next);
+      bytes += bytesOf(view, next);
     }
     return to;
   }
 
-  private static int bytesOf(Pending pending) {
+  private static int bytesOf(AppliedView view, Pending pending) {
     if (pending.decision() instanceof SyncDecision.Create create) {
-      return bytesOf(create.status()) + 3 * create.name().length();
+      int retained =
+          Retention.find(view, pending, create.status().isDirectory())
+              .map(row -> row.body().getSerializedSize() + 3 * row.name().key().length())
+              .orElse(0);
+      return bytesOf(create.status()) + 3 * create.name().length() + retained;
     }
     if (pending.decision() instanceof SyncDecision.Replace replace) {
       return bytesOf(replace.status());

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The numbers on which the mass-delete guard decides, by a walk and from totals. */
+/** The sizes of subtrees, by a walk and from totals. */
 class EntryCounterTest {
   private static final List<String> MOUNTS = List.of("/m", "/m/d0/in", "/m/d0/in/d1/deep", "/m/by");
   private static final int DIRECTORIES = 30;
@@ -42,7 +42,6 @@ class EntryCounterTest {
         client.mount(path, store.uri(), MountOptions.DEFAULT.withShared(true));
         client.count(path);
       }
-      long file = client.getStatus("/m/d2/f").value().getId();
       long top = client.getStatus("/m").value().getId();
       SyncRules rules =
           new SyncRules(
@@ -58,15 +57,13 @@ class EntryCounterTest {
               .as(path)
               .isEqualTo(2 * DIRECTORIES);
         }
-        assertThat(EntryCounter.below(view, top, Long.MAX_VALUE))
+        assertThat(EntryCounter.size(view, top, Long.MAX_VALUE).entries())
             .isEqualTo(4 * 2 * DIRECTORIES + 3);
-        assertThat(EntryCounter.below(view, top, 5)).isEqualTo(5);
-        assertThat(EntryCounter.below(view, file, 5)).isZero();
         assertThat(EntryCounter.size(view, top, 1_000).directories())
             .isEqualTo(4 * DIRECTORIES + 4);
         if (view.hasTotals()) {
           new Lookups(master.raft().store()::viewReads)
-              .assertAtMost(1, () -> EntryCounter.below(view, top, Long.MAX_VALUE));
+              .assertAtMost(1, () -> EntryCounter.size(view, top, Long.MAX_VALUE));
         }
       }
     } finally {

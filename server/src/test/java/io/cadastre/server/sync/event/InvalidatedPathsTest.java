@@ -38,6 +38,7 @@ import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -65,8 +66,7 @@ class InvalidatedPathsTest {
         TestMaster.in(directory)
             .withInMemoryJournal()
             .with(RATE, "1000")
-            .with("cadastre.master.ufs.events.gap.pause", "0")
-            .with("cadastre.master.metadata.sync.delete.guard.count", "3");
+            .with("cadastre.master.ufs.events.gap.pause", "0");
   }
 
   private void start() {
@@ -320,17 +320,16 @@ class InvalidatedPathsTest {
   }
 
   @Test
-  void aGapIsComparedAsAWholeAndTheGuardHoldsItsDeletes() {
+  void aGapIsComparedAsAWhole() {
     startLoaded();
     store.write("y/unannounced", 1);
     store.events().lose("test");
     await().until(() -> isKnown("y/unannounced"));
 
-    // Each directory alone would pass the guard.
     List.of("a/b/file", "a/other", "y/file", "y/unannounced", "z/file").forEach(store::remove);
     store.events().lose("test");
-    await().until(() -> mount().guarded());
-    assertThat(List.of("a/b/file", "a/other", "y/file", "z/file")).allMatch(this::isKnown);
+    await()
+        .until(() -> Stream.of("a/b/file", "a/other", "y/file", "z/file").noneMatch(this::isKnown));
   }
 
   @Test

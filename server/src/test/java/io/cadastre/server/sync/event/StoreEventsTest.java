@@ -276,46 +276,24 @@ class StoreEventsTest {
   }
 
   @Test
-  void anAuditDoesNotTakeAMassDeletePastTheGuard() throws Exception {
+  void anAuditFindsADeletedSubtree() throws Exception {
     IntStream.range(0, 20).forEach(i -> store.write("z/" + i, 1));
     load();
-    master.with("cadastre.master.metadata.sync.delete.guard.count", "10");
 
     auditAfter(() -> store.remove("z"));
 
-    assertThat(listAll("/m")).contains("/m/z/19");
-    assertThat(mounted().getCondition()).contains("GUARDED");
+    assertThat(listAll("/m")).noneMatch(path -> path.startsWith("/m/z"));
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"lookup", "listing", "flat listing"})
-  void anEmptiedRootIsEmptyOnceEveryEntryIsAnnounced(String way) {
-    store.setFlat(way.startsWith("flat"));
-    store.remove("a");
-    store.remove("z");
-    tell("z", Scope.SUBTREE);
-    if (!way.equals("lookup")) {
-      tell("", Scope.SUBTREE);
-    }
-
-    assertThat(listAll("/m")).contains("/m/a/other", "/m/z/file");
-    assertThat(client.getStatus("/m/z").served().staleReason())
-        .contains("root is empty", "load-metadata -R --override-guard /m");
-
-    tell("a", Scope.SUBTREE);
-
-    assertThat(listAll("/m")).isEmpty();
-  }
-
-  @Test
-  void aGapDoesNotExplainAnEmptyRoot() {
+  @ValueSource(booleans = {false, true})
+  void anEmptiedRootIsEmptyAfterAGap(boolean flat) {
+    store.setFlat(flat);
     store.remove("a");
     store.remove("z");
     tell("", Scope.SUBTREE);
 
-    assertThatThrownBy(() -> listAll("/m"))
-        .hasMessageContaining("root is empty")
-        .hasMessageContaining("load-metadata -R --override-guard /m");
+    assertThat(listAll("/m")).isEmpty();
   }
 
   @Test

@@ -12,19 +12,18 @@ import io.cadastre.core.api.proto.FilePaths;
 import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.server.model.Invariants.Invariant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
  * Reads one directory of a bucket by prefix, limit, page and name, between the rewrites of another
- * program and the batches of a client. A {@link DirectoryHistory} judges each whole listing, and a
- * {@link GuardOracle} the deletes. A file's size is its version.
+ * program and the batches of a client. A {@link DirectoryHistory} judges each whole listing. A
+ * file's size is its version.
  */
 final class PartialReads {
   private static final int STEPS = 14;
@@ -35,10 +34,10 @@ final class PartialReads {
   /**
    * @param names the names that the directory can have
    */
-  record Scale(int names, int pageKeys, int guardCount) {
+  record Scale(int names, int pageKeys) {
     /** Only a directory of more than a full page is listed in windows once it has a mark. */
     static Scale draw(Dice dice) {
-      return dice.chance(20) ? new Scale(6_000, 1_000, 1_200) : new Scale(40, dice.oneOf(2, 3), 5);
+      return dice.chance(20) ? new Scale(6_000, 1_000) : new Scale(40, dice.oneOf(2, 3));
     }
   }
 
@@ -47,10 +46,10 @@ final class PartialReads {
   private final RandomFaults faults;
   private final BucketEndpoint endpoint;
   private final String directory;
+  private final String mountPrefix;
   private final String keyPrefix;
   private final Scale scale;
   private final DirectoryHistory history = new DirectoryHistory();
-  private final GuardOracle guard;
   private long version;
 
   /** A load of a listed directory only adds entries, as the manual says. */
@@ -70,9 +69,9 @@ final class PartialReads {
     this.endpoint = endpoint;
     // The leases of an earlier round stay at their paths.
     this.directory = PartsRun.MOUNT + "/" + prefix.replace("/", "");
+    this.mountPrefix = prefix;
     this.keyPrefix = prefix + prefix;
     this.scale = scale;
-    this.guard = new GuardOracle(world.invariants, scale.guardCount());
     this.mayBeListed = sampled;
   }
 
@@ -93,8 +92,9 @@ final class PartialReads {
         default -> listWhole();
       }
     }
-    switch (dice.below(4)) {
+    switch (dice.below(5)) {
       case 0 -> removeDirectory();
+      case 3 -> emptyMount();
       case 1, 2 -> changeOutside(40, 50);
       default -> {}
     }
@@ -106,6 +106,22 @@ final class PartialReads {
     world.history.note("remove the directory");
     List.copyOf(endpoint.bucket.objects(keyPrefix).keySet()).forEach(endpoint.bucket::remove);
     history.changed(Map.of());
+  }
+
+  /** Another program removes every key of the mount. */
+  private void emptyMount() {
+    removeDirectory();
+    endpoint.bucket.remove(mountPrefix + "kept");
+    ListOptions exact = options(LoadType.ONCE, 0).withRecursive(dice.chance(50));
+    try (ListStream pages = world.client.list(PartsRun.MOUNT, exact)) {
+      pages.forEachRemaining(
+          page ->
+              world.invariants.check(
+                  Invariant.ONE_STATE,
+                  page.entries().stream().allMatch(entry -> entry.getKind() == InodeKind.DIRECTORY)
+                      && page.served().staleReason().isEmpty(),
+                  "the emptied mount lists " + page.entries()));
+    }
   }
 
   private static String name(int number) {
@@ -165,47 +181,37 @@ final class PartialReads {
     int limit = scale.names() / dice.oneOf(8, 13);
     ListOptions first = options(dice.oneOf(LoadType.ONCE, LoadType.NEVER), 0).withLimit(limit);
     TreeMap<String, Long> shown = new TreeMap<>();
-    Optional<Map<String, Long>> page = list(first);
-    while (page.isPresent() && page.get().size() == limit) {
-      shown.putAll(page.get());
+    Map<String, Long> page = list(first);
+    while (page.size() == limit) {
+      shown.putAll(page);
       page = list(first.withStartAfter(directory + "/" + shown.lastKey()));
     }
-    if (page.isPresent()) {
-      shown.putAll(page.get());
-      world.invariants.check(
-          Invariant.ONE_STATE,
-          shown.equals(history.current()),
-          "pages at interval 0 show " + text(shown) + " instead of " + text(history.current()));
-    }
+    shown.putAll(page);
+    world.invariants.check(
+        Invariant.ONE_STATE,
+        shown.equals(history.current()),
+        "pages at interval 0 show " + text(shown) + " instead of " + text(history.current()));
   }
 
   private void listWhole() {
     mayBeListed = true;
-    list(options(LoadType.ONCE, -1).withRecursive(dice.chance(25)))
-        .ifPresent(
-            shown ->
-                world.invariants.check(
-                    Invariant.ONE_STATE,
-                    history.explains(shown),
-                    "the listing has "
-                        + text(shown)
-                        + ", and the store "
-                        + text(history.current())));
+    Map<String, Long> shown = list(options(LoadType.ONCE, -1).withRecursive(dice.chance(25)));
+    world.invariants.check(
+        Invariant.ONE_STATE,
+        history.explains(shown),
+        "the listing has " + text(shown) + ", and the store " + text(history.current()));
   }
 
   private String text(Map<String, Long> state) {
     return state.size() > 50 ? state.size() + " files" : new TreeMap<>(state).toString();
   }
 
-  /** Empty if the guard has held deletes, which an operator has then confirmed. */
-  private Optional<Map<String, Long>> list(ListOptions options) {
+  private Map<String, Long> list(ListOptions options) {
     world.history.note("list " + options);
     Map<String, Long> shown = new TreeMap<>();
-    boolean guarded = false;
     try (ListStream pages = world.client.list(directory, options)) {
       while (pages.hasNext()) {
         Page page = pages.next();
-        guarded |= page.served().staleReason().startsWith("GUARDED");
         page.entries().forEach(entry -> shown.put(entry.getName(), entry.getSize()));
       }
     } catch (MetadataException e) {
@@ -213,33 +219,8 @@ final class PartialReads {
         throw e;
       }
     }
-    world.history.note("   " + text(shown) + (guarded ? ", guarded" : ""));
-    guard.check(known());
-    if (guarded) {
-      confirm();
-    }
-    return guarded ? Optional.empty() : Optional.of(shown);
-  }
-
-  /** Before that, the operator may sync the whole mount, which must not delete the rest. */
-  private void confirm() {
-    LoadOptions whole = LoadOptions.DEFAULT.withRecursive(true).withForce(true);
-    if (dice.chance(50)) {
-      world.client.loadMetadata(PartsRun.MOUNT, whole, progress -> {});
-      guard.check(known());
-    }
-    world.history.note("override the guard");
-    world.client.loadMetadata(PartsRun.MOUNT, whole.withOverrideGuard(true), progress -> {});
-    mayBeListed = true;
-    guard.restart(known());
-  }
-
-  private Set<String> known() {
-    return world
-        .cluster
-        .masterOn(world.cluster.machine(world.cluster.leader()))
-        .flatMap(leader -> leader.look(view -> Bucket.walk(view, PartsRun.MOUNT).keySet()))
-        .orElseThrow();
+    world.history.note("   " + text(shown));
+    return shown;
   }
 
   private void lookUp() {
@@ -248,7 +229,6 @@ final class PartialReads {
       world.history.note("look up " + name);
       history.touched(List.of(name));
       world.client.exists(directory + "/" + name, ReadOptions.DEFAULT.withSyncIntervalMillis(0));
-      guard.check(known());
     }
   }
 
@@ -258,7 +238,6 @@ final class PartialReads {
       world.history.note("load");
       world.client.loadMetadata(
           directory, LoadOptions.DEFAULT.withRecursive(dice.chance(50)), progress -> {});
-      guard.check(known());
     }
   }
 
@@ -286,10 +265,6 @@ final class PartialReads {
     FilePaths.Builder paths = FilePaths.newBuilder();
     names.forEach(name -> paths.addPaths(directory + "/" + name));
     history.leased(names);
-    guard.exempt(
-        names.stream()
-            .map(name -> directory.substring(PartsRun.MOUNT.length() + 1) + "/" + name)
-            .toList());
     if (!call("begin " + names, CallRequest.newBuilder().setBeginUploads(paths))) {
       return;
     }
@@ -309,18 +284,15 @@ final class PartialReads {
   private boolean call(String what, CallRequest.Builder request) {
     OwnCalls.Answer answer = world.own.settle(world.own.identified(request));
     world.history.note(what + ": " + answer.text());
-    guard.check(known());
     return answer.refusal().isEmpty();
   }
 
   /** Gives the samples time to run, or ends the leader's term. */
   private void pause() {
     faults.sleepUpTo(3_000);
-    guard.check(known());
     if (dice.chance(30)) {
       faults.failOver();
       faults.heal();
-      guard.restart(known());
     }
   }
 }

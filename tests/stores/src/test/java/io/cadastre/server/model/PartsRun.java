@@ -43,7 +43,6 @@ final class PartsRun implements Run {
             "cadastre.master.ufs.deadline", "3s",
             "cadastre.master.ufs.events.gap.pause", "0",
             "cadastre.master.ufs.events.sample.interval", "1s",
-            "cadastre.master.metadata.sync.delete.guard.count", "" + scale.guardCount(),
             "cadastre.master.metadata.sync.concurrency.level", dice.oneOf("1", "3"),
             "cadastre.user.file.metadata.load.type", "ONCE");
     this.world = new World(scheduler, seed, directory, PlantedBug.NONE, settings, false);

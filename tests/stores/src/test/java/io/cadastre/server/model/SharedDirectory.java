@@ -5,6 +5,7 @@ import io.cadastre.client.BucketKeys;
 import io.cadastre.client.CallerIdentity;
 import io.cadastre.client.KeyLease;
 import io.cadastre.client.LoadOptions;
+import io.cadastre.client.ReadOptions;
 import io.cadastre.core.api.proto.AbortUpload;
 import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.Caller;
@@ -12,11 +13,14 @@ import io.cadastre.core.api.proto.CompleteFile;
 import io.cadastre.core.api.proto.CreateFile;
 import io.cadastre.core.api.proto.Delete;
 import io.cadastre.core.api.proto.FilePaths;
+import io.cadastre.core.api.proto.FileStatus;
+import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.core.api.proto.Rename;
 import io.cadastre.core.api.proto.SetAttributes;
 import io.cadastre.core.api.proto.UpdateMount;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.server.model.Invariants.Invariant;
 import io.cadastre.server.transaction.MetadataExceptions;
 import io.cadastre.ufs.s3.MemoryBucket;
@@ -74,8 +78,9 @@ final class SharedDirectory {
     }
     for (int step = 0; step < STEPS; step++) {
       checkObjects();
-      switch (dice.below(16)) {
+      switch (dice.below(17)) {
         case 0 -> rewriteClosed();
+        case 16 -> backfillPrivate();
         case 1 -> toggleExclusion();
         case 2, 3 -> sync();
         default -> actAsBob(dice.from(PATHS));
@@ -171,6 +176,41 @@ final class SharedDirectory {
     if (bucket.object(prefix + key).filter(old -> closed.contains(old.size())).isPresent()) {
       writeForeign(key);
       closed.add((long) writes);
+    }
+  }
+
+  /**
+   * Alice's program deletes her private files, or all of the mount, and writes them again after a
+   * sync. The new bytes are as private as the old ones.
+   */
+  private void backfillPrivate() {
+    List<String> keys = FILES.stream().filter(this::isPrivateFile).toList();
+    world.history.note("backfill " + keys);
+    keys.forEach(key -> bucket.remove(prefix + key));
+    if (dice.chance(30)) {
+      List.copyOf(bucket.objects(prefix).keySet()).forEach(bucket::remove);
+    }
+    sync();
+    for (String key : keys) {
+      writeForeign(key);
+      closed.add((long) writes);
+    }
+  }
+
+  /** Whether an object is closed to Bob by the mode of its own entry. */
+  private boolean isPrivateFile(String key) {
+    if (bucket.object(prefix + key).filter(old -> closed.contains(old.size())).isEmpty()) {
+      return false;
+    }
+    ReadOptions known = ReadOptions.DEFAULT.withLoadType(LoadType.NEVER).withSyncIntervalMillis(-1);
+    try {
+      FileStatus entry = world.client.getStatus(at(key), known).value();
+      return entry.getKind() == InodeKind.FILE && !entry.getIncomplete() && entry.getMode() == 0600;
+    } catch (MetadataException e) {
+      if (e.code().fault() != ErrorCode.Fault.CALLER) {
+        throw e;
+      }
+      return false;
     }
   }
 

@@ -102,7 +102,6 @@ final class Testbed implements AutoCloseable {
             .withHttp()
             .with("cadastre.master.ufs.deadline", "5m")
             // Another program may drop most of a large lake.
-            .with("cadastre.master.metadata.sync.delete.guard.share", "1")
             // Mutations fail once cluster time is ahead of the clients by half of this.
             .with("cadastre.master.operations.ttl", "7d")
             .with("cadastre.security.authentication", "simple, token")

@@ -37,10 +37,16 @@ final class StatusReader {
       permissions = acls.read(path, attributes);
     }
     String owner = names.user(attributes.uid(), path);
-    return attributes
-        .withMode(permissions.mode())
-        .toStatus(name, owner, names.group(attributes.gid(), path), linkTarget)
-        .withAcl(permissions.acl());
+    UfsStatus status =
+        attributes
+            .withMode(permissions.mode())
+            .toStatus(name, owner, names.group(attributes.gid(), path), linkTarget)
+            .withAcl(permissions.acl());
+    boolean isMountPoint =
+        attributes.isDirectory()
+            && !name.isEmpty()
+            && FileAttributes.ofTarget(path.getParent()).device() != attributes.device();
+    return isMountPoint ? status.asFileSystemRoot() : status;
   }
 
   /**

@@ -40,6 +40,7 @@ public record UfsStatus(
     String contentId) {
 
   private static final int IMPLIED_MODE = 0755;
+  private static final String FILE_SYSTEM_ROOT = "root:";
 
   /** The kinds of entry that are mirrored. */
   public enum Kind {
@@ -96,6 +97,24 @@ public record UfsStatus(
    */
   public static UfsStatus impliedDirectory(String name) {
     return new UfsStatus(name, Kind.DIRECTORY, 0, 0, "", "", IMPLIED_MODE, "", "");
+  }
+
+  /**
+   * Marks a directory on which another file system is mounted. A sync deletes none of the entries
+   * below it while its status lacks the mark, because the file system is then only unmounted.
+   */
+  public UfsStatus asFileSystemRoot() {
+    return withFingerprint(FILE_SYSTEM_ROOT + fingerprint);
+  }
+
+  /** Whether a directory's fingerprint has the mark of {@link #asFileSystemRoot}. */
+  public static boolean isFileSystemRoot(String fingerprint) {
+    return fingerprint.startsWith(FILE_SYSTEM_ROOT);
+  }
+
+  public UfsStatus withFingerprint(String other) {
+    return new UfsStatus(
+        name, kind, size, mtimeMillis, owner, group, mode, other, linkTarget, acl, contentId);
   }
 
   public UfsStatus withAcl(Acl newAcl) {

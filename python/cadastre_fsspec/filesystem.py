@@ -339,7 +339,7 @@ class CadastreFileSystem(MetadataMethods):
         try:
             transfer(entry)
         except IsADirectoryError:
-            if not entry.get("unverified") or self._lookups.status(path)["type"] != "directory":
+            if not entry.get("unverified") or self._lookups.refreshed(path)["type"] != "directory":
                 raise
             return False
         return True

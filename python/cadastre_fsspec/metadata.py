@@ -83,6 +83,8 @@ class MetadataMethods(AbstractFileSystem):
 
     def isdir(self, path: PathLike) -> bool:
         with suppress(OSError):
+            if self._lookups.listed.is_directory(normalize(path)):
+                return True
             if (entry := self._visible(path)) and entry["type"] == "directory":
                 self._savings.add_pages(entry["name"], entry.get("childCount") or 0)
                 return True
@@ -94,6 +96,8 @@ class MetadataMethods(AbstractFileSystem):
 
     def isfile(self, path: PathLike) -> bool:
         """Also true for an object that this instance is writing: after a failure, DuckDB deletes only what is a file."""
+        if self._lookups.listed.is_directory(normalize(path)):
+            return False
         entry = self._visible(path, may_be_chunk=True)
         if entry and entry["type"] == "file":
             self._reader.defer_check(entry)

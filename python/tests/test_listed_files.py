@@ -1,12 +1,14 @@
 """A listing vouches for the statuses of its objects for a few seconds. It never answers a listing or an absence."""
 
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 from typing import Any, Callable
 from unittest.mock import Mock
 
 import pytest
 
 from cadastre_fsspec import CadastreFileSystem
+from cadastre_fsspec.cluster.cache import ListedFiles
 from conftest import Clock, Place, caching, fill, new_place, requests_of_master
 
 pytestmark = pytest.mark.s3
@@ -110,8 +112,49 @@ def test_repeated_statuses_take_one_call(fs: CadastreFileSystem, bucket: Place, 
     fill(fs, bucket, "a")
     [path] = fs.find(bucket.path)
     master_calls.clear()
-    assert fs.exists(path) and fs.isfile(path) and fs.size(path) == 1 and fs.cat_file(path) == b"a"
+    assert fs.exists(path) and fs.isfile(path) and fs.size(path) == 1
     assert master_calls == ["status"]
+
+
+def test_a_read_checks_the_permissions_again(fs: CadastreFileSystem, bucket: Place, options: dict[str, Any]) -> None:
+    fill(fs, bucket, "d/a")
+    bob = CadastreFileSystem(**options | {"user": "bob"}, skip_instance_cache=True)
+    [path] = bob.find(bucket.path)
+    assert bob.size(path) == 3
+    with pytest.MonkeyPatch.context() as elsewhere:  # Another process would not tell this one.
+        elsewhere.setattr(ListedFiles, "invalidate", lambda *arguments, **keywords: None)
+        fs._namespace.change("attributes", path=bucket.path + "/d", mode="0700")
+    with pytest.raises(PermissionError):
+        bob.cat_file(path)
+
+
+def test_open_has_the_current_size_of_a_listed_object(fs: CadastreFileSystem, bucket: Place) -> None:
+    fill(fs, bucket, "a")
+    [path] = fs.find(bucket.path)
+    replace(bucket, "a")
+    with fs.open(path, cache_type="none") as file:
+        assert file.size == 11
+
+
+def test_a_listing_answers_which_names_are_directories(fs: CadastreFileSystem, bucket: Place, clock: Clock,
+                                                       master_calls: list[str]) -> None:
+    replace(bucket, "d/a")
+    [path] = fs.ls(bucket.path, detail=False)
+    master_calls.clear()
+    assert fs.isdir(path) and not fs.isfile(path) and "status" not in master_calls
+    bucket.store.rm_file(bucket.store_path + "/d/a")
+    bucket.store.pipe_file(bucket.store_path + "/d", b"file")
+    clock.now += 5.1
+    assert fs.isfile(path)
+
+
+def test_a_listed_file_that_has_become_a_directory_is_downloaded(fs: CadastreFileSystem, bucket: Place, tmp_path: Path) -> None:
+    bucket.store.pipe_file(bucket.store_path + "/x", b"file")
+    fs.ls(bucket.path)
+    bucket.store.rm_file(bucket.store_path + "/x")
+    replace(bucket, "x/y")
+    fs.get(bucket.path + "/x", str(tmp_path / "x"), recursive=True)
+    assert (tmp_path / "x/y").read_bytes() == b"much longer"
 
 
 def test_concurrent_statuses_share_one_new_listing(fs: CadastreFileSystem, bucket: Place, clock: Clock,

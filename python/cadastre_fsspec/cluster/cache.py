@@ -70,6 +70,7 @@ class ListedFiles:
         self._directories: dict[str, _Directory] = {}  # The oldest is first.
         self._files = 0
         self._statuses: dict[str, _Status] = {}
+        self._subdirectories: dict[str, tuple[float, object]] = {}  # With the expiry and the process's last change.
 
     def add(self, top: str, entries: list[Entry], is_partial: bool) -> None:
         """Notes a listing of `top` that has just ended. It is partial if a pattern, a prefix or a depth has limited it."""
@@ -80,6 +81,17 @@ class ListedFiles:
             while self._directories and self._files + len(entries) > _MAX_FILES:
                 self._drop(next(iter(self._directories)))
         self._put(top, entries, is_partial, None)
+        validity = time.monotonic() + self._ttl_seconds, this_process().last_change
+        if len(self._subdirectories) >= _MAX_STATUSES:
+            self._subdirectories = {}
+        self._subdirectories.update((entry["name"], validity) for entry in entries if entry["type"] == "directory")
+
+    def is_directory(self, path: str) -> bool:
+        """Whether a recent listing has shown this directory of an object store."""
+        expiry, last_change = self._subdirectories.get(path, (-math.inf, None))
+        if time.monotonic() >= expiry or last_change is not this_process().last_change:
+            return False
+        return self._namespace.kinds.is_object(self._namespace.mounts().find_uris([path])[0] or "")
 
     def _put(self, top: str, entries: list[Entry], is_partial: bool, tree: Optional[_Tree]) -> None:
         files: dict[str, set[str]] = {}

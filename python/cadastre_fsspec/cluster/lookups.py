@@ -58,8 +58,11 @@ class Lookups:
         return self.refreshed(path) if is_file and entry["type"] == "directory" and self._checks_absence else entry
 
     def _to_verify(self, path: str) -> Entry:
-        if entry := self.listed.shown(path):
-            return entry | {"shown": True}
+        """The cluster is asked even about a status that was just shown, because it checks the permissions of each read."""
+        entry, shown = self._unverified(path), self.listed.shown(path)
+        return shown | {"shown": True} if shown and entry["type"] == "file" and "size" in entry else entry
+
+    def _unverified(self, path: str) -> Entry:
         call = self._namespace.calls.running()
         statuses = call.statuses if call else {}
         with suppress(KeyError):
@@ -72,6 +75,9 @@ class Lookups:
 
     def find_sources(self, paths: Sequence[str]) -> None:
         """Loads those of the paths that only the store has, before a call skips or reports them."""
+        for path in paths:
+            if path in self.listed:  # It may have become a directory.
+                self.listed.invalidate(path)
         self.prefetch(paths, confirms=True)
         for path in paths:
             with suppress(OSError):
@@ -137,7 +143,7 @@ class Lookups:
         unloaded = []
         for path in dict.fromkeys(paths):
             with suppress(OSError):
-                unloaded += [] if "size" in self._to_verify(path) else [path]
+                unloaded += [] if "size" in self._unverified(path) else [path]
         if call := self._namespace.calls.running():
             call.statuses.update(self._namespace.statuses(unloaded))
 

@@ -56,7 +56,7 @@ class Reader:
         return entry if "size" in entry else self._lookups.source(entry["name"])
 
     def _open_unverified(self, entry: Entry, options: dict[str, Any], whole: bool) -> Any:
-        """The check is the first GET. Where that is unknown, it is a listing, the cluster's lookup, or else a HEAD."""
+        """The check is the first GET. Where that is unknown, it is a recent status, the cluster's lookup, or else a HEAD."""
         name, uri = entry["name"], entry["storeUri"]
         if not (located := self._locate(entry, options)):
             return self._open_checked(self._loaded(entry), options, whole)
@@ -75,7 +75,7 @@ class Reader:
                 raise _replaced(entry, planned, found.size)
             self._recent.add(uri, found)
             return protocol.PinnedFile(driver, path, found, lambda: found, options, first=Fetched(span[0], *part))
-        if "size" in entry and name not in self._lookups.listed:
+        if "size" in entry and not entry.get("shown"):
             self._recent.forget(uri)
             return self._open_listed(entry, options, whole)
         entry = self._lookups.source(name) | {"shown": entry.get("shown")}

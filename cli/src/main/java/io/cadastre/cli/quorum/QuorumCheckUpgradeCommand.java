@@ -9,6 +9,7 @@ import io.cadastre.client.MetadataClient;
 import io.cadastre.core.api.proto.MountState;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.json.MountJson;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
@@ -16,18 +17,25 @@ import picocli.CommandLine.Command;
 @Command(
     name = "check-upgrade",
     description = {
-      "Name the mounts that an upgrade to this release makes exact, or syncs by other settings.",
+      "Name the mounts that an upgrade to this release makes exact, or syncs by other settings, and the masters' settings that it refuses.",
       "Run it from the new installation, before the masters restart. It changes nothing, and exits"
-          + " with 1 if it has named a mount."
+          + " with 1 if it has named one."
     })
 final class QuorumCheckUpgradeCommand extends ClusterCommand {
   private static final Pattern CACHES_BY_DEFAULT = Pattern.compile("0\\.[0-5]\\..*");
 
   @Override
   protected ExitCodes run(MetadataClient client) {
-    boolean upgrades =
-        client.admin().askedQuorum().getMembersList().stream()
-            .anyMatch(member -> CACHES_BY_DEFAULT.matcher(member.getVersion()).matches());
+    boolean upgrades = false;
+    List<String> refused = new ArrayList<>();
+    for (var member : client.admin().askedQuorum().getMembersList()) {
+      if (CACHES_BY_DEFAULT.matcher(member.getVersion()).matches()) {
+        upgrades = true;
+        RefusedSettings.of(client.admin().diagnostics().settings(member.getClientAddress()))
+            .forEach(problem -> refused.add(member.getNode() + " would not start: " + problem));
+      }
+    }
+    refused.forEach(output()::note);
     List<UpgradedMounts.Change> changes = upgrades ? UpgradedMounts.of(client) : List.of();
     if (json()) {
       changes.forEach(
@@ -43,7 +51,7 @@ final class QuorumCheckUpgradeCommand extends ClusterCommand {
     } else {
       print(changes);
     }
-    return changes.isEmpty() ? ExitCodes.OK : ExitCodes.NO;
+    return changes.isEmpty() && refused.isEmpty() ? ExitCodes.OK : ExitCodes.NO;
   }
 
   private void print(List<UpgradedMounts.Change> changes) {

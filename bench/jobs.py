@@ -153,6 +153,9 @@ class Benchmark:
         if setting not in ("", self.setting):
             route, body = ("policies", {"properties": {INTERVAL_KEY: "-1"}}) if setting == CACHED else ("policies/remove", {})
             fetch(f"http://{self.options.master}/v1/{route}", json.dumps({"path": MOUNT, **body}))
+            if setting == CACHED:  # The new interval has made the whole mount due.
+                fetch(f"http://{self.options.master}/v1/count?path={MOUNT}")
+                time.sleep(BACKGROUND_SYNC_SECONDS)
             self.setting = setting
 
     def measure(self, case: Case, results: set[str]) -> Run:

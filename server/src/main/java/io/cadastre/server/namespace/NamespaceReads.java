@@ -116,6 +116,17 @@ public final class NamespaceReads {
     try (AppliedView view = replica.newestView()) {
       chosen = StatusSync.of(view, sync.newestFreshness().rules(), path, request);
     }
+    // The read's view can have a file on the way that the view of the choice lacked.
+    return status(call, path, chosen, reader)
+        .exceptionallyCompose(
+            failure ->
+                chosen.needsSync(failure)
+                    ? status(call, path, chosen.withSync(request), reader)
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  private CompletableFuture<CallResponse.Builder> status(
+      Call call, NamespacePath path, StatusSync chosen, Reader reader) {
     return CompletableFuture.completedFuture(need(call, path, SyncDepth.SELF, chosen.options()))
         .thenCompose(
             need ->

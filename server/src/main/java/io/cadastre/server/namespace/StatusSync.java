@@ -86,6 +86,15 @@ record StatusSync(SyncOptions options, boolean exact, String unverifiedUri) {
     return !unverifiedUri.isEmpty();
   }
 
+  /** Whether a read without a sync has met a file that the store may have replaced. */
+  boolean needsSync(Throwable failure) {
+    return isUnverified() && MetadataExceptions.unwrap(failure).code() == ErrorCode.NOT_A_DIRECTORY;
+  }
+
+  StatusSync withSync(GetStatus request) {
+    return new StatusSync(request.getSync(), exact, "");
+  }
+
   /** Marks an absence that the store has not confirmed. */
   MetadataException error(Throwable failure) {
     MetadataException error = MetadataExceptions.unwrap(failure);

@@ -7,22 +7,31 @@ import io.cadastre.core.config.ConfigKey;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.ConfigScope;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
+import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PutPolicy;
 import io.cadastre.journal.record.proto.StoreOption;
 import io.cadastre.server.access.Permissions;
+import io.cadastre.server.effects.EvidenceRule;
+import io.cadastre.server.effects.Invalidations;
 import io.cadastre.server.lock.LockRequest;
+import io.cadastre.server.mount.MountFreshness;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.Plan;
 import io.cadastre.server.transaction.PlanContext;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
 /** Sets properties on a path, for it and everything below. The path need not exist yet. */
 public final class SetPolicyOperation implements Operation {
+  static final ConfigKey<Duration> INTERVAL = ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL;
+
   private final NamespacePath path;
   private final Map<String, String> properties;
 
@@ -65,8 +74,43 @@ public final class SetPolicyOperation implements Operation {
     Permissions.checkSuperuser(context.caller(), "set policies");
     Map<String, String> merged = new TreeMap<>(context.view().policies().on(path));
     merged.putAll(properties);
-    return new Plan.Commit(
-        List.of(Records.of(row(path, merged))), Done.newBuilder().setChanged(true).build());
+    List<JournalRecord> records = new ArrayList<>(List.of(Records.of(row(path, merged))));
+    records.addAll(startOfCache(context, path, properties.get(INTERVAL.name())));
+    return new Plan.Commit(records, Done.newBuilder().setChanged(true).build());
+  }
+
+  /**
+   * Invalidates a subtree that no longer expires. Its entries may already be out of date, and
+   * nobody would report those changes.
+   *
+   * @param interval the path's new one; null if no policy sets one
+   */
+  static List<JournalRecord> startOfCache(
+      PlanContext context, NamespacePath path, String interval) {
+    AppliedView view = context.view();
+    boolean starts =
+        isUnlimited(interval)
+            && !isUnlimited(intervalOf(view, path))
+            && (view.mounts().resolve(path).isPresent() || view.mounts().holdsMountBelow(path));
+    if (!starts) {
+      return List.of();
+    }
+    // Of an empty directory, only the listing can be out of date.
+    return context
+        .resolver()
+        .resolveUnlessBelowFile(view, path, context.caller())
+        .filter(found -> found.isDirectory() && InodeRow.childCount(found.row()) == 0)
+        .map(empty -> EvidenceRule.outdatedListing(view, empty.id()))
+        .orElseGet(() -> List.of(Invalidations.ofPath(view, path)));
+  }
+
+  /** Null if no policy sets it. */
+  static String intervalOf(AppliedView view, NamespacePath path) {
+    return MountFreshness.policy(view, path, INTERVAL).map(policy -> policy.value()).orElse(null);
+  }
+
+  private static boolean isUnlimited(String interval) {
+    return interval != null && INTERVAL.parse(interval, "policy").isNegative();
   }
 
   static PutPolicy row(NamespacePath path, Map<String, String> properties) {

@@ -9,11 +9,13 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
+import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.server.access.Permissions;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.Plan;
 import io.cadastre.server.transaction.PlanContext;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -56,11 +58,15 @@ public final class UnsetPolicyOperation implements Operation {
         }
       }
     }
-    return new Plan.Commit(
-        List.of(
-            left.isEmpty()
-                ? Records.removePolicy(path.toString())
-                : Records.of(SetPolicyOperation.row(path, left))),
-        Done.newBuilder().setChanged(true).build());
+    List<JournalRecord> records = new ArrayList<>();
+    records.add(
+        left.isEmpty()
+            ? Records.removePolicy(path.toString())
+            : Records.of(SetPolicyOperation.row(path, left)));
+    if (!path.isRoot() && !left.containsKey(SetPolicyOperation.INTERVAL.name())) {
+      String inherited = SetPolicyOperation.intervalOf(context.view(), path.parent());
+      records.addAll(SetPolicyOperation.startOfCache(context, path, inherited));
+    }
+    return new Plan.Commit(records, Done.newBuilder().setChanged(true).build());
   }
 }

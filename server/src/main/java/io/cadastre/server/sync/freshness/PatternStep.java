@@ -12,7 +12,9 @@ import io.cadastre.journal.store.TotalsRow;
 import io.cadastre.server.mount.NameStates;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
@@ -89,14 +91,35 @@ public record PatternStep(Query whole, NamespacePath directory, int level) {
   }
 
   /**
-   * The next matching subdirectories that the namespace has; empty after the last one.
+   * The next matching subdirectories that the namespace has, or that lead to a policy; empty after
+   * the last one. A policy can make a directory due although its parent's listing is fresh.
    *
    * @param after their names are greater
    * @param maxKeysBefore up to which {@link Match#keysBefore} is counted
    */
   public List<Match> matches(AppliedView view, SyncRules rules, String after, long maxKeysBefore) {
+    if (isLast()) {
+      return List.of();
+    }
+    List<Match> known = knownMatches(view, rules, after, maxKeysBefore);
+    NavigableMap<String, Match> all = new TreeMap<>(NamespacePath::compareNames);
+    view.policies().under(directory).keySet().stream()
+        .filter(path -> !path.equals(directory))
+        .map(path -> path.component(directory.depth()))
+        .filter(name -> pattern().at(level).matches(name))
+        .filter(name -> NamespacePath.compareNames(name, after) > 0)
+        .forEach(name -> all.put(name, new Match(name, 0)));
+    if (all.isEmpty()) {
+      return known;
+    }
+    known.forEach(match -> all.put(match.name(), match));
+    return all.values().stream().limit(CHUNK).toList();
+  }
+
+  private List<Match> knownMatches(
+      AppliedView view, SyncRules rules, String after, long maxKeysBefore) {
     List<Match> matches = new ArrayList<>();
-    Long id = isLast() ? null : rules.directoryId(view, directory).orElse(null);
+    Long id = rules.directoryId(view, directory).orElse(null);
     if (id == null || (view.hasTotals() && view.totals(id).directories() == 0)) {
       return matches;
     }

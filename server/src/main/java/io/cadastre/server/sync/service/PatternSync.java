@@ -4,6 +4,7 @@ import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.TotalsRow;
@@ -187,10 +188,26 @@ final class PatternSync implements Awaited {
   private void skip(Query query, MetadataException failure) {
     if (failure.code() != ErrorCode.STORE_REFUSED
         || !query.options().getSkipRefused()
-        || query.path().equals(whole.path())) {
+        || query.path().equals(whole.path())
+        || !maySkip(query.path())) {
       throw failure;
     }
     staleReason.compareAndSet("", failure.getMessage());
+  }
+
+  /**
+   * A shell's glob skips a closed directory, such as lost+found. A bucket's own clients fail
+   * instead, and known entries that cannot be compared must not be shown.
+   */
+  private boolean maySkip(NamespacePath path) {
+    try (AppliedView view = leadership.view()) {
+      return view.mounts().resolve(path).filter(on -> on.mount().isBucket()).isEmpty()
+          && rules
+              .resolve(view, path)
+              .filter(found -> found.exists())
+              .filter(found -> !found.isDirectory() || InodeRow.childCount(found.row()) > 0)
+              .isEmpty();
+    }
   }
 
   private void rememberIfUnmarked(PatternStep step) {

@@ -142,6 +142,35 @@ class PatternListingTest {
   }
 
   @Test
+  void theKnownEntriesOfARefusedDirectoryAreNeverShown() {
+    list("*/*");
+    store.faults().on(StoreOperation.LIST).at("t/b").fail(UfsException.Kind.DENIED);
+    assertThatThrownBy(() -> http("*/*", "&skipRefused=true")).hasMessageContaining("403");
+  }
+
+  @Test
+  void aNewExactDirectoryIsFoundInAMountThatCaches() {
+    String interval = "cadastre.user.file.metadata.sync.interval";
+    client.setPolicy("/m", Map.of(interval, "1h"));
+    client.setPolicy("/m/t/incoming", Map.of(interval, "0"));
+    assertThat(list("*/*.csv")).doesNotContain("incoming");
+
+    store.write("t/incoming/new.csv", 1);
+
+    assertThat(list("*/*.csv")).contains("incoming/new.csv");
+  }
+
+  @Test
+  void aCacheThatNeverExpiresStartsWithWhatTheStoreHas() {
+    list("*/*");
+    store.write("t/a/earlier", 1);
+
+    client.setPolicy("/m", Map.of("cadastre.user.file.metadata.sync.interval", "-1"));
+
+    assertThat(list("*/*")).contains("a/earlier");
+  }
+
+  @Test
   void aNestedMountIsSyncedOnlyIfItMatches() {
     MemoryStore inner = MemoryStore.named(name + "-inner");
     inner.write("x/7.csv", 1);

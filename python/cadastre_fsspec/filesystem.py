@@ -41,6 +41,7 @@ from .patterns import expand_to_remove
 from .runtime.workers import concurrently, worker_count
 
 _WHOLE = "_reads_whole_file"  # From `open` to `_open`. Without it, another file system has called `_open`.
+_UMASK = 0o022  # That of the default modes of the cluster.
 
 
 class CadastreFileSystem(MetadataMethods):
@@ -84,12 +85,14 @@ class CadastreFileSystem(MetadataMethods):
 
     # Changes of names
 
-    def mkdir(self, path: PathLike, create_parents: bool = True, exist_ok: bool = False, **kwargs: Any) -> None:
+    def mkdir(self, path: PathLike, create_parents: bool = True, exist_ok: bool = False, mode: int = 0o777, **kwargs: Any) -> None:
+        """UPath always passes a `mode`. Its default chooses nothing, so a directory in a bucket inherits its mode."""
         name = normalize(path)
+        chosen = {} if mode == 0o777 else {"mode": f"{mode & ~_UMASK:04o}", "unmaskedMode": f"{mode:04o}"}
         # The change looks a new name up in the store, so only a loaded entry needs a check of its own.
         taken = not exist_ok and self._namespace.may_be_loaded(name) and self._is_taken(name)
         try:
-            taken = taken or not self._namespace.create("mkdir", name, create_parents)["changed"]
+            taken = taken or not self._namespace.create("mkdir", name, create_parents, **chosen)["changed"]
         except FileExistsError:
             if not (exist_ok and self.isdir(path)):
                 raise

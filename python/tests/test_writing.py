@@ -37,6 +37,18 @@ def test_a_new_file_is_neither_listed_nor_read_before_it_is_closed(fs: CadastreF
     assert files_in(fs, place) == {"wb": "some bytes", "xb": "some bytes"}
 
 
+def test_flushed_bytes_are_in_the_store(fs: CadastreFileSystem, local: Place) -> None:
+    with fs.open(local.path + "/log", "w") as file:
+        file.write("record")
+        file.flush()
+        assert Path(local.store_path, "log").read_text() == "record"
+
+
+def test_a_directory_gets_the_mode_of_mkdir(fs: CadastreFileSystem, local: Place) -> None:
+    fs.mkdir(local.path + "/private", create_parents=False, mode=0o700)
+    assert os.stat(local.store_path + "/private").st_mode & 0o777 == 0o700
+
+
 def test_the_old_file_stays_until_the_new_one_is_closed(fs: CadastreFileSystem, place: Place) -> None:
     fill(fs, place, "old")
     with fs.open(place.path + "/old", "w", encoding="utf-8") as file:

@@ -61,6 +61,11 @@ class _Upload:
         else:
             self._end(self.out.close)
 
+    def flush(self) -> None:
+        """An object has no bytes in its store before it is complete."""
+        if not self.settled and not is_s3(self._draft.uri) and not self.out.closed:
+            self._end(self.out.flush)
+
     def check_not_discarded(self) -> None:
         if self._discarded:
             raise OSError(f"{self._path} cannot be committed: writing it has failed")
@@ -180,6 +185,10 @@ class NewFile(io.BufferedIOBase):
             self.discard()
             raise
 
+    def flush(self) -> None:
+        super().flush()
+        self._upload.flush()
+
     def tell(self) -> int:
         return int(self._upload.out.tell())
 
@@ -208,8 +217,8 @@ class NewFile(io.BufferedIOBase):
 
     def discard(self) -> None:
         """Leaves the path as it was before this file was opened."""
-        super().close()
         self._upload.discard()
+        super().close()
 
     def __enter__(self) -> "NewFile":
         self._upload.ending.has_block = True

@@ -108,10 +108,9 @@ final class DoubtfulInputTest {
   }
 
   @Test
-  void secondsSince1970WhereMillisecondsAreExpectedGetAWarning() {
+  void secondsSince1970WhereMillisecondsAreExpectedAreRefused() {
     assertThat(run("quorum wait m1 --started-after 1798208405").err())
-        .contains("Warning: --started-after: '1798208405' is read as milliseconds");
-    assertThat(run("quorum wait m1 --started-after 1798208405000").err()).doesNotContain("Warning");
+        .contains("--started-after: expected milliseconds");
   }
 
   @ParameterizedTest

@@ -15,6 +15,7 @@ import io.cadastre.hadoop.read.Reads;
 import io.cadastre.hadoop.stack.Routine;
 import io.cadastre.hadoop.stack.RoutineCheck;
 import io.cadastre.hadoop.store.BucketSettings;
+import io.cadastre.hadoop.store.Mounts;
 import io.cadastre.hadoop.store.StoreTokens;
 import io.cadastre.hadoop.store.Stores;
 import io.cadastre.hadoop.write.ClusterSide;
@@ -64,6 +65,7 @@ import org.apache.hadoop.fs.permission.AclStatus;
 import org.apache.hadoop.fs.permission.FsAction;
 import org.apache.hadoop.fs.permission.FsCreateModes;
 import org.apache.hadoop.fs.permission.FsPermission;
+import org.apache.hadoop.security.AccessControlException;
 import org.apache.hadoop.security.UserGroupInformation;
 import org.apache.hadoop.security.token.DelegationTokenIssuer;
 import org.apache.hadoop.util.Progressable;
@@ -449,14 +451,46 @@ public final class CadastreFileSystem extends FileSystem {
       long blockSize,
       Progressable progress)
       throws IOException {
-    NewFile.Wish wish = new NewFile.Wish(permission, getConf());
-    wish.overwrite = overwrite;
+    EnumSet<CreateFlag> flags = EnumSet.of(overwrite ? CreateFlag.OVERWRITE : CreateFlag.CREATE);
+    return create(path, permission, flags, bufferSize, replication, blockSize, progress, null);
+  }
+
+  /** Hadoop's default drops the checksum options, and all flags but OVERWRITE. */
+  @Override
+  public FSDataOutputStream create(
+      Path path,
+      FsPermission permission,
+      EnumSet<CreateFlag> flags,
+      int bufferSize,
+      short replication,
+      long blockSize,
+      Progressable progress,
+      Options.ChecksumOpt checksums)
+      throws IOException {
+    NewFile.Wish wish = wish(permission, flags, bufferSize, replication, blockSize, progress);
     wish.parents = true;
-    wish.bufferSize = bufferSize;
-    wish.replication = replication;
-    wish.blockSize = blockSize;
-    wish.progress = progress;
+    wish.checksums = checksums;
     return create(path, wish);
+  }
+
+  /** Creates for FileContext. Hadoop's default drops the flags here too. */
+  @Override
+  @Deprecated
+  protected FSDataOutputStream primitiveCreate(
+      Path path,
+      FsPermission permission,
+      EnumSet<CreateFlag> flags,
+      int bufferSize,
+      short replication,
+      long blockSize,
+      Progressable progress,
+      Options.ChecksumOpt checksums)
+      throws IOException {
+    boolean exists = exists(path);
+    CreateFlag.validate(path, exists, flags);
+    return exists && flags.contains(CreateFlag.APPEND)
+        ? append(path, bufferSize, progress)
+        : create(path, permission, flags, bufferSize, replication, blockSize, progress, checksums);
   }
 
   @Override
@@ -469,13 +503,23 @@ public final class CadastreFileSystem extends FileSystem {
       long blockSize,
       Progressable progress)
       throws IOException {
+    return create(path, wish(permission, flags, bufferSize, replication, blockSize, progress));
+  }
+
+  private NewFile.Wish wish(
+      FsPermission permission,
+      EnumSet<CreateFlag> flags,
+      int bufferSize,
+      short replication,
+      long blockSize,
+      Progressable progress) {
     NewFile.Wish wish = new NewFile.Wish(permission, getConf());
-    wish.overwrite = flags.contains(CreateFlag.OVERWRITE);
+    wish.setFlags(flags);
     wish.bufferSize = bufferSize;
     wish.replication = replication;
     wish.blockSize = blockSize;
     wish.progress = progress;
-    return create(path, wish);
+    return wish;
   }
 
   /** The result also holds the mode before the umask. FileContext has applied its own already. */
@@ -489,7 +533,7 @@ public final class CadastreFileSystem extends FileSystem {
         name -> {
           Copies.beforeCreate(side, qualified(path), wish);
           Copies.guardCreate(routineCheck, side, qualified(path), wish);
-          return new NewFile(name, writes.begin(name, wish), wish).asHadoopStream();
+          return new FSDataOutputStream(new NewFile(name, writes.begin(name, wish), wish), null);
         });
   }
 
@@ -731,11 +775,36 @@ public final class CadastreFileSystem extends FileSystem {
     throw Acls.notEditable(path);
   }
 
-  /** Sets the modification time. Access times are not stored. */
+  /** The store's client does the work. As in HDFS, returns false unless the path is a file. */
+  @Override
+  public boolean setReplication(Path path, short replication) throws IOException {
+    Entry file;
+    try {
+      file = find(path, cluster::status);
+    } catch (FileNotFoundException e) {
+      return false;
+    }
+    if (!file.isFile() || file.storeUri().isEmpty()) {
+      return false;
+    }
+    Mounts mounts = cluster.mounts();
+    if (!mounts.containing(qualified(path)).filter(mounts.writablePaths()::contains).isPresent()) {
+      throw new AccessControlException(file.path() + " is on a read-only mount");
+    }
+    Path place = Stores.path(file.storeUri());
+    return stores.of(place).setReplication(place, replication);
+  }
+
+  /**
+   * Access times are not stored, so a call that sets only that fails, unless s3a ignores it too.
+   */
   @Override
   public void setTimes(Path path, long modified, long accessed) throws IOException {
     if (modified >= 0) {
       setAttributes(path, "modifiedMillis", modified);
+    } else if (accessed >= 0
+        && !cluster.kinds().isObjectStore(find(path, cluster::status).storeUri())) {
+      throw new UnsupportedOperationException("cadastre:// does not keep access times: " + path);
     }
   }
 

@@ -65,11 +65,9 @@ final class QuorumWaitCommand extends ClusterCommand {
     }
     // As milliseconds, ten digits are a time in 1970: every master has started since then.
     if (Long.toString(startedAfter).length() == 10) {
-      output()
-          .warn(
-              "--started-after: '"
-                  + startedAfter
-                  + "' is read as milliseconds since 1970; for seconds, append 000");
+      throw MetadataException.invalid(
+          "--started-after",
+          "expected milliseconds since 1970, got " + startedAfter + "; for seconds, append 000");
     }
   }
 

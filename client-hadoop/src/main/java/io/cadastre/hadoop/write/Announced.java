@@ -8,9 +8,9 @@ import java.util.Map;
 /** A file that the cluster has allowed a client to write, usually with an incomplete entry. */
 final class Announced {
   private final Cluster cluster;
-  private final String path;
+  private String path;
   private final long id;
-  private final String storeUri;
+  private String storeUri;
   private final boolean inheritsAcl;
   private boolean removed;
 
@@ -58,6 +58,15 @@ final class Announced {
   /** False for an overwrite in an object store, which leaves the path as it is. */
   boolean hasEntry() {
     return id != 0;
+  }
+
+  /** Renames the file over another one in its directory. Its stream stays open. */
+  void replace(String destination) throws IOException {
+    cluster.replace(path, destination);
+    storeUri =
+        storeUri.substring(0, storeUri.lastIndexOf('/'))
+            + destination.substring(destination.lastIndexOf('/'));
+    path = destination;
   }
 
   /** Completes the entry, if it is still this writer's. */

@@ -7,7 +7,7 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
-import java.nio.channels.SeekableByteChannel;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.StandardOpenOption;
@@ -32,15 +32,14 @@ import org.apache.hadoop.hdfs.protocol.HdfsFileStatus;
 final class FileWrite implements Write {
   private final Announced file;
   private final FileSystem store;
-  private final Path place;
   private final FSDataOutputStream bytes;
   private final Optional<Object> identity;
   private final long modifiedMillis;
+  private boolean kept;
 
   FileWrite(Announced file, FileSystem store, Path place, NewFile.Wish wish) throws IOException {
     this.file = file;
     this.store = store;
-    this.place = place;
     modifiedMillis = wish.modifiedMillis;
     // Hadoop passes 1 for a caller who says nothing, and statuses say 1: neither asks for one copy.
     short replication =
@@ -53,11 +52,12 @@ final class FileWrite implements Write {
             : store.create(
                 place,
                 wish.mode,
-                false,
+                wish.flags,
                 wish.bufferSize,
                 replication,
                 wish.blockSize,
-                wish.progress);
+                wish.progress,
+                wish.checksums);
     identity = FileIdentity.ofNew(store, place, bytes);
   }
 
@@ -65,13 +65,19 @@ final class FileWrite implements Write {
   private static FSDataOutputStream createInheriting(java.nio.file.Path file, FsPermission mode)
       throws IOException {
     try {
-      SeekableByteChannel channel =
-          Files.newByteChannel(
+      FileChannel channel =
+          FileChannel.open(
               file,
               EnumSet.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
               PosixFilePermissions.asFileAttribute(DiskSide.permissions(mode)));
       return new FSDataOutputStream(
-          new BufferedOutputStream(Channels.newOutputStream(channel)), null);
+          new BufferedOutputStream(Channels.newOutputStream(channel)), null) {
+        @Override
+        public void hsync() throws IOException {
+          flush();
+          channel.force(true);
+        }
+      };
     } catch (java.nio.file.FileAlreadyExistsException e) {
       throw (IOException) new FileAlreadyExistsException("File exists: " + file).initCause(e);
     }
@@ -83,7 +89,13 @@ final class FileWrite implements Write {
   }
 
   @Override
+  public void keep() {
+    kept = true;
+  }
+
+  @Override
   public void finish() throws IOException {
+    Path place = Stores.path(file.storeUri());
     try {
       bytes.close();
     } catch (IOException | RuntimeException e) {
@@ -124,14 +136,17 @@ final class FileWrite implements Write {
    * which in HDFS is what makes a write fail. In doubt, the file stays and remains incomplete.
    */
   private void cleanUp(Exception cause) {
+    Path place = Stores.path(file.storeUri());
     try {
       Optional<Object> current = FileIdentity.of(store, place);
       if (!identity.isPresent() || !current.isPresent()) {
         cause.addSuppressed(new IOException(place + " was kept, because its writer is unknown"));
-      } else if (identity.equals(current)) {
-        file.delete(cause);
-      } else {
+      } else if (!identity.equals(current)) {
         file.yieldToStore(cause);
+      } else if (kept) {
+        cause.addSuppressed(new IOException(place + " was kept, because it has synced bytes"));
+      } else {
+        file.delete(cause);
       }
     } catch (FileNotFoundException | NoSuchFileException e) {
       file.forget(cause);

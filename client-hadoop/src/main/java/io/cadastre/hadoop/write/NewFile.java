@@ -8,11 +8,14 @@ import io.cadastre.hadoop.stack.Routine;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import org.apache.hadoop.conf.Configuration;
-import org.apache.hadoop.fs.FSDataOutputStream;
+import org.apache.hadoop.fs.CreateFlag;
 import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.Options.ChecksumOpt;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.Syncable;
 import org.apache.hadoop.fs.permission.FsAction;
 import org.apache.hadoop.fs.permission.FsCreateModes;
 import org.apache.hadoop.fs.permission.FsPermission;
@@ -20,11 +23,11 @@ import org.apache.hadoop.util.Progressable;
 
 /**
  * The stream of a file that is being written. Closing it finishes the {@link Write}, unless writing
- * has failed, or the copy that writes it has: then the write is discarded. Nobody reads the file
- * before it is finished, so flushing promises nothing that others would see. Thread-safe, as
- * Hadoop's stream specification recommends.
+ * has failed, or the copy that writes it has: then the write is discarded. It has neither of the
+ * capabilities hflush and hsync, because the cluster lets nobody open the file before it is
+ * finished. Thread-safe, as Hadoop's stream specification recommends.
  */
-public final class NewFile extends OutputStream {
+public final class NewFile extends OutputStream implements Syncable {
   private final String path;
   private final Write write;
   private final Step lastCheck;
@@ -55,6 +58,12 @@ public final class NewFile extends OutputStream {
     public long blockSize;
     public Progressable progress;
 
+    /** For the store, such as SYNC_BLOCK. Never OVERWRITE or APPEND. */
+    final EnumSet<CreateFlag> flags = EnumSet.of(CreateFlag.CREATE);
+
+    /** Null for the store's default. */
+    public ChecksumOpt checksums;
+
     /** Whether this is the target of a move whose source not every user may read. */
     boolean hasPrivateSource;
 
@@ -83,6 +92,12 @@ public final class NewFile extends OutputStream {
       wish.replication = files.getDefaultReplication(path);
       wish.blockSize = files.getDefaultBlockSize(path);
       return wish;
+    }
+
+    public void setFlags(EnumSet<CreateFlag> given) {
+      overwrite = given.contains(CreateFlag.OVERWRITE);
+      flags.addAll(given);
+      flags.removeAll(EnumSet.of(CreateFlag.OVERWRITE, CreateFlag.APPEND));
     }
 
     void limitToReplaced(Access old) {
@@ -125,27 +140,15 @@ public final class NewFile extends OutputStream {
     void run() throws IOException;
   }
 
-  /** The stream for the caller. After close, it allows flush, but neither hflush nor hsync. */
-  public FSDataOutputStream asHadoopStream() {
-    return new FSDataOutputStream(this, null) {
-      @Override
-      public void hflush() throws IOException {
-        run(write.bytes()::flush);
-      }
-
-      @Override
-      public void hsync() throws IOException {
-        hflush();
-      }
-    };
-  }
-
   private synchronized void run(Step step) throws IOException {
     if (closed) {
       throw new IOException(path + " is closed");
     }
     try {
       step.run();
+    } catch (UnsupportedOperationException e) {
+      // s3a can be configured to refuse hsync. Its stream stays intact.
+      throw e;
     } catch (IOException | RuntimeException e) {
       failure = failure == null ? e : failure;
       throw e;
@@ -166,6 +169,29 @@ public final class NewFile extends OutputStream {
   public synchronized void flush() throws IOException {
     if (!closed) {
       run(write.bytes()::flush);
+    }
+  }
+
+  @Override
+  public void hflush() throws IOException {
+    sync(((Syncable) write.bytes())::hflush);
+  }
+
+  @Override
+  public void hsync() throws IOException {
+    sync(((Syncable) write.bytes())::hsync);
+  }
+
+  private synchronized void sync(Step inStore) throws IOException {
+    if (failure != null && !closed) {
+      throw new IOException(
+          path + " cannot be synced, because writing failed: " + failure, failure);
+    }
+    run(inStore);
+    try {
+      run(write::keep);
+    } catch (Refusal e) {
+      throw e.forHadoop(path);
     }
   }
 

@@ -8,7 +8,8 @@ import java.util.UUID;
 
 /**
  * Replaces a file where the store cannot: writes a hidden file beside it, and has the cluster
- * rename that over it. The old file stays until then, also if the writer dies.
+ * rename that over it. That happens at the end, or at the first hflush or hsync. The old file stays
+ * until then, also if the writer dies.
  */
 final class ReplacingWrite implements Write {
   private final Cluster cluster;
@@ -37,7 +38,23 @@ final class ReplacingWrite implements Write {
   }
 
   @Override
+  public void keep() throws IOException {
+    if (!isRenamed() && !cluster.kinds().isObjectStore(temporary.storeUri())) {
+      temporary.replace(path);
+      write.keep();
+    }
+  }
+
+  private boolean isRenamed() {
+    return temporary.path().equals(path);
+  }
+
+  @Override
   public void finish() throws IOException {
+    if (isRenamed()) {
+      write.finish();
+      return;
+    }
     try {
       write.finish();
     } catch (IOException | RuntimeException e) {
@@ -56,7 +73,9 @@ final class ReplacingWrite implements Write {
   @Override
   public void discard(Exception cause) {
     write.discard(cause);
-    // Its random name proves that the file is ours, even if the store cannot.
-    temporary.delete(cause);
+    if (!isRenamed()) {
+      // Its random name proves that the file is ours, even if the store cannot.
+      temporary.delete(cause);
+    }
   }
 }

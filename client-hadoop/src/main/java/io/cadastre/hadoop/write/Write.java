@@ -12,6 +12,12 @@ public interface Write {
   /** The store's stream. The write closes it. */
   OutputStream bytes();
 
+  /**
+   * Called after each hflush and hsync of {@link #bytes}. On a file system, the bytes are then at
+   * the file's own name, and no failure removes them. An upload ignores it, as s3a does.
+   */
+  default void keep() throws IOException {}
+
   /** Makes the bytes the file's content. If that fails, cleans up as far as is safe. */
   void finish() throws IOException;
 

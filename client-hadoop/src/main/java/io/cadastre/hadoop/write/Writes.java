@@ -13,7 +13,7 @@ import org.apache.hadoop.fs.Path;
 
 /**
  * Begins the kind of {@link Write} that a path and its store need. None of them removes the old
- * file before the new one is complete. Thread-safe.
+ * file before the new one is complete or synced. Thread-safe.
  */
 public final class Writes {
   /** Where Trino's Hive connector stages files by default, in the file system of the table. */
@@ -124,6 +124,11 @@ public final class Writes {
       @Override
       public OutputStream bytes() {
         return write.bytes();
+      }
+
+      @Override
+      public void keep() throws IOException {
+        write.keep();
       }
 
       @Override

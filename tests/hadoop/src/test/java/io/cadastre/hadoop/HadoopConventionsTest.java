@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
+import java.util.List;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.FileSystem;
@@ -17,6 +18,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Behavior of Hadoop's own file systems that its contract tests do not check. */
 @ExtendWith(HadoopMaster.class)
@@ -50,6 +53,63 @@ class HadoopConventionsTest {
     assertThatThrownBy(out::hsync).hasMessage("/data/closed is closed");
     assertThat(out.hasCapability("hsync")).isFalse();
     assertThat(HadoopMaster.store().resolve("closed")).hasContent("a");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void flushedBytesAreAtTheNameOfTheFileThatTheyReplace(boolean toDisk) throws IOException {
+    Path log = new Path("/data/log-" + toDisk);
+    java.nio.file.Path stored = HadoopMaster.store().resolve(log.getName());
+    Files.writeString(stored, "old");
+    files.setPermission(log, new FsPermission("600"));
+
+    try (FSDataOutputStream out = files.create(log, true)) {
+      for (String contents : List.of("a", "aa")) {
+        out.write('a');
+        if (toDisk) {
+          out.hsync();
+        } else {
+          out.hflush();
+        }
+        assertThat(stored).hasContent(contents);
+        assertThatThrownBy(() -> files.open(log)).hasMessageContaining("not complete");
+      }
+      out.write('b');
+    }
+
+    assertThat(stored).hasContent("aab");
+    assertThat(files.getFileStatus(log).getLen()).isEqualTo(3);
+    assertThat(files.getFileStatus(log).getPermission()).isEqualTo(new FsPermission("600"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aWriterThatFailsKeepsItsSyncedBytes(boolean replaces) throws IOException {
+    Path log = new Path("/data/failed-" + replaces);
+    if (replaces) {
+      files.create(log).close();
+    }
+    FSDataOutputStream out = files.create(log, true);
+    out.write('a');
+    out.hsync();
+    assertThatThrownBy(() -> out.write(new byte[1], 0, 2))
+        .isInstanceOf(IndexOutOfBoundsException.class);
+
+    assertThatThrownBy(out::hsync).hasMessageContaining("writing failed");
+    assertThatThrownBy(out::close).hasMessageContaining("writing failed");
+    assertThat(HadoopMaster.store().resolve(log.getName())).hasContent("a");
+  }
+
+  @Test
+  void aChangeThatCannotBeMadeReportsNoSuccess() throws IOException {
+    Path file = new Path("/data/attributes/file");
+    files.create(file).close();
+
+    assertThat(files.setReplication(file, (short) 2)).isTrue();
+    assertThat(files.setReplication(file.getParent(), (short) 2)).isFalse();
+    assertThat(files.setReplication(file.suffix("-missing"), (short) 2)).isFalse();
+    assertThatThrownBy(() -> files.setTimes(file, -1, 1_000))
+        .isInstanceOf(UnsupportedOperationException.class);
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.cadastre.stores;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cadastre.client.MountChanges;
 import io.cadastre.client.MountOptions;
 import io.cadastre.server.testing.TestMaster;
 import java.io.IOException;
@@ -11,11 +12,14 @@ import java.io.OutputStream;
 import java.net.URI;
 import java.util.EnumSet;
 import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.Options.ChecksumOpt;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.hdfs.client.HdfsDataOutputStream;
 import org.apache.hadoop.security.AccessControlException;
+import org.apache.hadoop.util.DataChecksum;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +48,11 @@ class HdfsByHadoopTest {
           assertThat(in.readAllBytes()).containsExactly(7);
         }
         checkFailedWritersDeleteOnlyTheirOwnFiles(store, files);
+        checkOptionsAndSyncsReachHdfs(store, files);
+        master.client().updateMount("/data", MountChanges.NONE.withWritable(false));
+        assertThatThrownBy(() -> files.setReplication(new Path("/data/two"), (short) 1))
+            .hasMessageContaining("read-only");
+        master.client().updateMount("/data", MountChanges.NONE.withWritable(true));
       }
       Configuration caching = new Configuration(configuration);
       caching.set("fs.cadastre.sync.interval", "-1");
@@ -54,6 +63,31 @@ class HdfsByHadoopTest {
       assertThat(copies(store, "/two")).isEqualTo(2);
       checkBytesBelongToTheUserOfTheFileSystem(store, configuration);
     }
+  }
+
+  private static void checkOptionsAndSyncsReachHdfs(HdfsStoreFixture store, FileSystem files)
+      throws Exception {
+    Path file = new Path("/data/synced");
+    Path inStore = new Path(URI.create(store.uri()).getPath() + "/synced");
+    files.create(file).close();
+    try (FSDataOutputStream out =
+        files
+            .createFile(file)
+            .recursive()
+            .checksumOpt(new ChecksumOpt(DataChecksum.Type.CRC32, 1_024))
+            .build()) {
+      out.write(7);
+      out.hflush();
+      try (InputStream in = store.cluster().files().open(inStore)) {
+        assertThat(in.readAllBytes()).containsExactly(7);
+      }
+      out.write(8);
+      out.hsync();
+    }
+    assertThat(files.getFileStatus(file).getLen()).isEqualTo(2);
+    assertThat(files.getFileChecksum(file).getAlgorithmName()).endsWith("1024CRC32");
+    assertThat(files.setReplication(file, (short) 2)).isTrue();
+    assertThat(copies(store, "/synced")).isEqualTo(2);
   }
 
   private static void checkFailedWritersDeleteOnlyTheirOwnFiles(

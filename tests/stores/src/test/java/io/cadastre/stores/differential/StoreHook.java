@@ -4,13 +4,16 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.EnumSet;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.apache.hadoop.fs.CreateFlag;
 import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.FSDataOutputStreamBuilder;
 import org.apache.hadoop.fs.FSInputStream;
 import org.apache.hadoop.fs.LocalFileSystem;
+import org.apache.hadoop.fs.Options.ChecksumOpt;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.impl.OpenFileParameters;
 import org.apache.hadoop.fs.permission.FsPermission;
@@ -64,14 +67,16 @@ interface StoreHook {
     public FSDataOutputStream create(
         Path file,
         FsPermission mode,
-        boolean overwrite,
+        EnumSet<CreateFlag> flags,
         int bufferSize,
         short replication,
         long blockSize,
-        Progressable progress)
+        Progressable progress,
+        ChecksumOpt checksums)
         throws IOException {
       writing();
-      return super.create(file, mode, overwrite, bufferSize, replication, blockSize, progress);
+      return super.create(
+          file, mode, flags, bufferSize, replication, blockSize, progress, checksums);
     }
 
     @Override

@@ -56,7 +56,7 @@ class CadastreFileSystem(MetadataMethods):
                  timeout: Union[float, str] = 60, sync_tables: Union[bool, str] = True, list_gzip: Union[bool, str] = True,
                  length_check: Union[bool, str] = True, commit_wait: Union[float, str] = 3,
                  groups: Union[str, list[str], None] = None, s3_from_mount: Union[bool, str] = False,
-                 absence_check: Union[bool, str] = True, **kwargs: Any) -> None:
+                 absence_check: Union[bool, str] = True, allow_skipped: Union[bool, str] = False, **kwargs: Any) -> None:
         super().__init__(**{name: value for name, value in kwargs.items() if name != "max_paths"})
         warn_of_unknown(kwargs, CadastreFileSystem.__init__)
         # Options from environment variables and INI files are strings.
@@ -65,7 +65,7 @@ class CadastreFileSystem(MetadataMethods):
         interval = "" if sync_interval is None else str(sync_interval)
         warn_of_bare_number("sync_interval", interval)
         cluster = Masters(addresses, Identity(token, user, groups), tls_ca, seconds("timeout", timeout))
-        self._namespace = Namespace(cluster, interval, tables, gzip)
+        self._namespace = Namespace(cluster, interval, tables, gzip, flag("allow_skipped", allow_skipped))
         self._one_call = self._namespace.calls.one
         self._savings = self._namespace.savings
         listed = ListedFiles(self._namespace, *listings_limits(kwargs))

@@ -1,12 +1,15 @@
 """`wait` and `inventory` against the cluster. test_masters.py has their failures."""
 
+import os
 from datetime import timedelta
-from typing import Any
+from pathlib import Path
+from typing import Any, Callable
 
 import pytest
 from fsspec.callbacks import Callback
 
 from cadastre_fsspec import CadastreFileSystem, inventory
+from cadastre_fsspec.errors import NoAnswer
 from conftest import Place, fill
 
 
@@ -47,8 +50,24 @@ def test_an_inventory_with_skipped_keys_fails_or_warns(fs: CadastreFileSystem, b
         with pytest.raises(OSError, match="incomplete: 1 entry .* empty component"):
             fs.inventory(bucket.path).read_all()
     assert fs.inventory(bucket.path, allow_skipped=True).read_all().num_rows == 2
-    assert fs.find(bucket.path) == [bucket.path + "/a"]
-    assert caplog.text.count("was skipped") == 2
+    assert caplog.text.count("was skipped") == 1
+
+
+def test_a_read_that_would_omit_a_skipped_name_fails(fs: CadastreFileSystem, local: Place, tmp_path: Path, caplog: Any) -> None:
+    directory, odd = local.path + "/d", Path(local.store_path, "d", os.fsdecode(b"m\xfcller"))
+    fs.pipe_file(directory + "/plain", b"1")
+    odd.touch()
+    fs.invalidate(directory)
+    reads: list[Callable[[], Any]] = [
+        lambda: fs.get(local.path, str(tmp_path / "copy"), recursive=True), lambda: list(fs.walk(local.path)),
+        lambda: fs.glob(local.path + "/*/m*"), lambda: fs.du(local.path), lambda: fs.cat(local.path, recursive=True)]
+    for read in reads:
+        with pytest.raises(NoAnswer, match="not UTF-8.*allow_skipped=True"):
+            read()
+    assert fs.ls(local.path, detail=False) == [directory] and fs.cat(directory + "/plain") == b"1"
+    assert CadastreFileSystem(**fs.storage_options, allow_skipped=True).find(local.path) == [directory + "/plain"]
+    assert "was skipped" in caplog.text
+    odd.unlink()
 
 
 def test_an_inventory_of_nothing(fs: CadastreFileSystem, local: Place) -> None:

@@ -10,6 +10,7 @@ import os
 import posixpath
 import threading
 import time
+from functools import partial
 from typing import NamedTuple, Optional
 
 from ..errors import NoAnswer
@@ -180,13 +181,13 @@ class ListedFiles:
         with scope.lock():
             if self._holding(path) is not directory:  # Another thread has listed it.
                 return
+            children = partial(self._namespace.children, scope.path, fields=NAME_FIELDS, effect=NEUTRAL, allow_skipped=True)
             try:
                 if scope is tree:
-                    self._put(scope.path, self._namespace.children(scope.path, True, NAME_FIELDS, effect=NEUTRAL), False, None)
+                    self._put(scope.path, children(recursive=True), False, None)
                 else:
                     prefix = posixpath.commonprefix(list(directory.files)).rpartition("/")[2] if directory.is_partial else ""
-                    entries = self._namespace.children(scope.path, False, NAME_FIELDS, effect=NEUTRAL, prefix=prefix)
-                    self._put(scope.path, entries, directory.is_partial, tree)
+                    self._put(scope.path, children(prefix=prefix), directory.is_partial, tree)
             except (OSError, NoAnswer) as error:  # The lookup of the file decides.
                 if isinstance(error, NoAnswer) and error.temporary:
                     raise

@@ -23,6 +23,18 @@ def warn_once_if_stale(reason: str) -> None:
         _LOG.warning("A result may be stale or incomplete: %s", reason)
 
 
+def check_skipped(response: dict[str, Any], allow_skipped: bool) -> None:
+    """Takes a count, or the last line of a listing. fsspec's `walk` would omit a directory after an OSError."""
+    if response.get("skippedEntries") and not allow_skipped:
+        raise NoAnswer(_incomplete(response))
+    warn_once_if_stale(response.get("staleReason", ""))
+
+
+def _incomplete(response: dict[str, Any]) -> str:
+    return (f"The result is incomplete: {response['staleReason']}. Correct the entries in the store and sync it, "
+            "or pass allow_skipped=True")
+
+
 def for_fsspec(status: dict[str, Any]) -> dict[str, Any]:
     """Adds the members that fsspec's callers expect."""
     status["name"] = status["path"]
@@ -56,6 +68,7 @@ class Listing:
         self._path = path
         self.entries: list[dict[str, Any]] = []
         self.complete = False
+        self.last_line: dict[str, Any] = {}
 
     def resume_query(self) -> dict[str, str]:
         return {"after": self.entries[-1]["path"], "sync-interval": "-1"} if self.entries else {}  # It has synced when it began.
@@ -81,7 +94,7 @@ class Listing:
             raise OSError("The listing was cut off before its last line")
         if self.entries and lines and lines[0]["path"] == self.entries[-1]["path"]:
             raise OSError(f"The server has repeated {lines[0]['path']} in a resumed listing")
-        warn_once_if_stale(last.get("staleReason", ""))
+        self.last_line = last
         self.entries += lines
         self.complete = bool(last.get("end")) or lines[-1]["path"] == self._path  # A file lists only itself.
         if broken:
@@ -110,8 +123,7 @@ def of_one_state(response: HTTPResponse, allow_skipped: bool) -> Iterator[Batch]
     if not last.get("end") or last["entries"] != count:
         raise NoAnswer(f"The listing is incomplete after {count} entries, so run it again: {why}")
     if last.get("skippedEntries") and not allow_skipped:
-        raise OSError(f"The inventory is incomplete: {last['staleReason']}. Correct the entries in the store and sync it, "
-                      "or pass allow_skipped=True")
+        raise OSError(_incomplete(last))
     if "staleReason" in last:
         _LOG.warning("The inventory may be stale or incomplete: %s", last["staleReason"])
 

@@ -11,7 +11,7 @@ from ..drivers.kinds import StoreKinds
 from ..errors import Interrupted, NoAnswer, Refusal, code_of, is_partly_done
 from ..runtime.calls import Calls
 from .identity import header_value
-from .listing import ACCEPT, Batch, Listing, for_fsspec, of_one_state, warn_once_if_stale
+from .listing import ACCEPT, Batch, Listing, check_skipped, for_fsspec, of_one_state
 from .masters import Masters
 from .mounts import Mounts
 from .savings import NEUTRAL, Headers, Savings
@@ -61,8 +61,9 @@ def _read_flags(verifies: bool, confirms: bool) -> dict[str, Any]:
 class Namespace:
     """Names and attributes in the cluster. Caches only the kinds of stores, and the mount table during one call."""
 
-    def __init__(self, masters: Masters, sync_interval: str, sync_tables: bool, list_gzip: bool) -> None:
+    def __init__(self, masters: Masters, sync_interval: str, sync_tables: bool, list_gzip: bool, allow_skipped: bool) -> None:
         self._masters = masters
+        self._allow_skipped = allow_skipped
         self.savings = Savings()
         self.calls = Calls()
         self.kinds = StoreKinds(lambda: self.mounts().entries())
@@ -152,11 +153,11 @@ class Namespace:
         """The status at this sync interval, even inside a table."""
         return for_fsspec(self._masters.get("status", {"path": path, "sync-interval": sync_interval}, {}, json.load))
 
-    def total_bytes(self, path: str) -> int:
+    def total_bytes(self, path: str, allow_skipped: bool = False) -> int:
         """The size of a file, or of all files below a directory; 0 if nothing is at this path."""
         try:
             count = self._masters.get("count", {"path": path, **self._query}, self._read_headers, json.load)
-            warn_once_if_stale(count.get("staleReason", ""))
+            check_skipped(count, allow_skipped or self._allow_skipped)
             return int(count["bytes"])
         except OSError as error:
             if code_of(error) in ABSENT:
@@ -201,7 +202,7 @@ class Namespace:
 
     def children(self, path: str, recursive: bool = False, fields: str = "", fresh: bool = False,
                  effect: Optional[Headers] = None, prefix: str = "", pattern: str = "",
-                 skips_refused: bool = False) -> list[Entry]:
+                 skips_refused: bool = False, allow_skipped: bool = False) -> list[Entry]:
         """The entries of a directory, including incomplete files. A file lists itself. Without `fields`, they have all fields.
 
         `pattern` and `skips_refused` are the parameters `pattern` and `skipRefused` of the route.
@@ -216,6 +217,7 @@ class Namespace:
         while not listing.complete:
             with suppress(Interrupted):
                 self._masters.get("list", query | listing.resume_query(), headers, listing.read)
+        check_skipped(listing.last_line, allow_skipped or self._allow_skipped)
         return listing.entries
 
     @contextmanager
@@ -223,7 +225,7 @@ class Namespace:
         """Streams all entries below a path. They show one state, which is fixed when the block begins."""
         query = {"path": path, "recursive": "true", **self._query}
         with self._masters.stream("list", query, self._list_headers | {"Cadastre-Fields": fields}) as response:
-            yield of_one_state(response, allow_skipped)
+            yield of_one_state(response, allow_skipped or self._allow_skipped)
 
     def changes(self, path: str, position: str, wait_seconds: float, limit: int) -> Entry:
         """The next page of a feed. The wait is cut to what the client's timeout allows."""
@@ -254,7 +256,7 @@ class Namespace:
         except OSError as error:
             if not recursive or code_of(error) != "OUT_OF_SYNC":
                 raise
-            self.total_bytes(path)
+            self.total_bytes(path, allow_skipped=True)
             self.change("delete", path=path, recursive=True)
 
     def delete_version(self, entry: Entry) -> None:

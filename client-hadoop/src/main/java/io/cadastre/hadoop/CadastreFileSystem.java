@@ -399,7 +399,7 @@ public final class CadastreFileSystem extends FileSystem {
 
   @Override
   public ContentSummary getContentSummary(Path path) throws IOException {
-    Map<String, Object> count = find(path, cluster::count);
+    Map<String, Object> count = find(path, cluster::completeCount);
     long bytes = (Long) count.get("bytes");
     return new ContentSummary.Builder()
         .length(bytes)

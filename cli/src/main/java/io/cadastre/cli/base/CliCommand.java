@@ -26,15 +26,15 @@ public abstract class CliCommand implements Callable<Integer> {
       BareNumbers.durationWarning(context().options().timeout(), "--timeout", usualTimeout())
           .ifPresent(output()::warn);
     }
-    int code;
+    ExitCodes exit;
     try {
-      code = run().code();
+      exit = run();
     } catch (Exception e) {
       flushWhatThereIs(e);
       throw e;
     }
     output().flushUnlessClosed();
-    return code;
+    return (exit == ExitCodes.OK && output().isIncomplete() ? ExitCodes.PARTIAL : exit).code();
   }
 
   /** What was found before a failure is shown, in front of what went wrong. */

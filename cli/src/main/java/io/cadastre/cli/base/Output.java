@@ -1,6 +1,7 @@
 package io.cadastre.cli.base;
 
 import io.cadastre.cli.format.ListingFormat;
+import io.cadastre.client.Served;
 import io.cadastre.core.json.Json;
 import java.io.BufferedWriter;
 import java.io.FileDescriptor;
@@ -41,6 +42,7 @@ public final class Output {
   private final boolean errTerminal;
   private final Set<String> warned = new HashSet<>();
   private boolean jsonWarnings;
+  private boolean incomplete;
   private boolean progressShown;
   private boolean lineShown;
   private long lineNanos;
@@ -188,6 +190,18 @@ public final class Output {
   /** Warns without remembering the text, for warnings whose number grows with the namespace. */
   public synchronized void warnEachTime(String text) {
     note(jsonWarnings ? Json.object().put("warning", text).toString() : "Warning: " + text);
+  }
+
+  /** Reports the entries of a store that a read has left out. The command then exits with 7. */
+  public synchronized void reportSkipped(Served served) {
+    if (served.skippedEntries() > 0) {
+      incomplete = true;
+      warn("this result is incomplete: " + ListingFormat.printable(served.staleReason()));
+    }
+  }
+
+  synchronized boolean isIncomplete() {
+    return incomplete;
   }
 
   /** A remark that is printed only the first time. */

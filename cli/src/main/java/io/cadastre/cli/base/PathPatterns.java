@@ -17,7 +17,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /**
  * The option of all that takes patterns for paths. Expands paths with * or ? as a shell does with
@@ -37,6 +39,9 @@ public final class PathPatterns {
   private boolean literal;
 
   private final Map<NamespacePath, Answer<FileStatus>> listed = new HashMap<>();
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command;
 
   /** The paths in their order, each pattern replaced by what it matches. */
   public List<NamespacePath> expand(MetadataClient client, List<NamespacePath> paths) {
@@ -102,6 +107,7 @@ public final class PathPatterns {
     try (ListStream pages = client.listMatching(pattern.ancestor(top).toString(), relative)) {
       while (pages.hasNext()) {
         Page page = pages.next();
+        ((CliCommand) command.userObject()).output().reportSkipped(page.served());
         for (FileStatus entry : page.entries()) {
           NamespacePath path = NamespacePath.of(entry.getPath());
           int level = path.depth() - 1;

@@ -175,7 +175,12 @@ final class InventoryCommand extends ClusterCommand {
                 + ". Correct the entries in the store and run again with --sync-interval 0, or pass"
                 + " --allow-skipped");
       }
-      new Staleness(output()).look(first);
+      if (!first.served().staleReason().isEmpty()) {
+        output()
+            .warn(
+                "this result may be stale or incomplete: "
+                    + ListingFormat.printable(first.served().staleReason()));
+      }
       sink.write(format.header() + text(first, uris, escape));
       while (pages.hasNext()) {
         output()

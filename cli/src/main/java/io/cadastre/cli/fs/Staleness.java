@@ -5,7 +5,7 @@ import io.cadastre.cli.format.ListingFormat;
 import io.cadastre.client.Page;
 import io.cadastre.client.Served;
 
-/** Warns, once each, that a result may be stale, and that a listing shows more than one state. */
+/** Warns, once each, that a result is incomplete, may be stale, or shows more than one state. */
 final class Staleness {
   private final Output output;
   private boolean said;
@@ -26,7 +26,9 @@ final class Staleness {
   }
 
   void look(Served served) {
-    if (!said && !served.staleReason().isEmpty()) {
+    if (served.skippedEntries() > 0) {
+      output.reportSkipped(served);
+    } else if (!said && !served.staleReason().isEmpty()) {
       said = true;
       output.note(
           "Warning: this result may be stale: " + ListingFormat.printable(served.staleReason()));

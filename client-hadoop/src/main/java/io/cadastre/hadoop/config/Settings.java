@@ -34,6 +34,7 @@ public final class Settings {
   public static final String LENGTH_CHECK = "fs.cadastre.length.check";
   public static final String COPY_CHECK = "fs.cadastre.copy.check";
   static final String ABSENCE_CHECK = "fs.cadastre.absence.check";
+  public static final String ALLOW_SKIPPED = "fs.cadastre.allow.skipped";
   static final String LAZY_OPEN = "fs.cadastre.open.lazy";
   public static final String S3_FROM_MOUNT = "fs.cadastre.s3.from.mount";
   public static final String COMMITTER_DIRECTORY = "fs.cadastre.committer.directory";
@@ -231,6 +232,11 @@ public final class Settings {
   /** Whether the store must confirm that a file to read or move is missing. */
   public static boolean checksAbsence(Configuration configuration) throws IOException {
     return Boolean.parseBoolean(flag(configuration, ABSENCE_CHECK, "true"));
+  }
+
+  /** Whether a listing may leave out the entries of a store that the namespace cannot hold. */
+  public static boolean allowsSkipped(Configuration configuration) throws IOException {
+    return Boolean.parseBoolean(flag(configuration, ALLOW_SKIPPED, "false"));
   }
 
   /** Whether a plain {@code open} may leave the check of an object to the first read. */

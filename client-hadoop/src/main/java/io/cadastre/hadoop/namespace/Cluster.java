@@ -47,6 +47,7 @@ public final class Cluster {
   private final String syncInterval;
   private final boolean checksAbsence;
   private final boolean checksPlans;
+  private final SkippedEntries skipped;
   private final String timeout;
   private final Map<String, String> listHeaders = new LinkedHashMap<>();
 
@@ -55,6 +56,7 @@ public final class Cluster {
     syncInterval = Settings.syncInterval(configuration);
     checksAbsence = Settings.checksAbsence(configuration);
     checksPlans = Settings.checksLength(configuration) && !syncsEveryCall();
+    skipped = new SkippedEntries(configuration);
     timeout = Settings.timeoutMillis(configuration) + "ms";
     // A header, because masters of earlier releases refuse parameters that they do not know.
     listHeaders.put("Cadastre-Fields", Style.LISTED_FIELDS);
@@ -313,6 +315,13 @@ public final class Cluster {
     }
   }
 
+  /** Like {@link #count}, for a caller that reports the totals. */
+  public Map<String, Object> completeCount(String path) throws IOException {
+    Map<String, Object> count = count(path);
+    skipped.check(path, count);
+    return count;
+  }
+
   public Map<String, Object> count(String path) throws IOException {
     return masters.get("/v1/count", reading(path));
   }
@@ -321,6 +330,7 @@ public final class Cluster {
   public Listing list(String path, boolean recursive) throws IOException {
     return new Listing(
         path,
+        skipped,
         (last, entries) ->
             masters.lines(
                 "/v1/list",
@@ -347,19 +357,23 @@ public final class Cluster {
 
   private List<ListedEntry> listAll(String path, Map<String, String> parameters)
       throws IOException {
-    return masters.lines(
-        "/v1/list",
-        parameters,
-        listHeaders,
-        response -> {
-          List<ListedEntry> entries = new ArrayList<>();
-          try (ListResponse listed = new ListResponse(path, response, null, 0)) {
-            for (ListedEntry entry = listed.next(); entry != null; entry = listed.next()) {
-              entries.add(entry);
-            }
-          }
-          return entries;
-        });
+    List<ListedEntry> entries = new ArrayList<>();
+    Map<String, Object> lastLine =
+        masters.lines(
+            "/v1/list",
+            parameters,
+            listHeaders,
+            response -> {
+              entries.clear();
+              try (ListResponse listed = new ListResponse(path, response, null, 0)) {
+                for (ListedEntry entry = listed.next(); entry != null; entry = listed.next()) {
+                  entries.add(entry);
+                }
+                return listed.lastLine();
+              }
+            });
+    skipped.check(path, lastLine);
+    return entries;
   }
 
   /** The mount table. */

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
@@ -41,6 +42,7 @@ final class ListResponse implements Closeable {
   private final Decoder decoder;
   private final Deque<ListedEntry> ahead = new ArrayDeque<>();
   private long entries;
+  private Map<String, Object> lastLine = Collections.emptyMap();
   private boolean ended;
   private IOException failure;
   private boolean resumable = true;
@@ -82,6 +84,11 @@ final class ListResponse implements Closeable {
     return ahead.poll();
   }
 
+  /** Empty until the last entry has been read. */
+  Map<String, Object> lastLine() {
+    return lastLine;
+  }
+
   /** After a failure: whether another request can continue after the last entry. */
   boolean isResumable() {
     return resumable;
@@ -109,6 +116,7 @@ final class ListResponse implements Closeable {
       resumable = refusal.retry() != Refusal.Retry.NEVER || refusal.is("UNAUTHENTICATED");
       throw refusal;
     } else if (Long.valueOf(entries).equals(line.get("entries"))) {
+      lastLine = line;
       warnIfStale((String) line.get("staleReason"));
       end();
     } else {

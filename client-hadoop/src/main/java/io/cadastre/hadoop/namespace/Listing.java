@@ -19,6 +19,7 @@ public final class Listing implements Closeable {
 
   private final String path;
   private final Source source;
+  private final SkippedEntries skipped;
   private ListResponse response;
   private ListedEntry last;
   private long entries;
@@ -26,8 +27,9 @@ public final class Listing implements Closeable {
   private boolean ended;
   private boolean closed;
 
-  Listing(String path, Source source) throws IOException {
+  Listing(String path, SkippedEntries skipped, Source source) throws IOException {
     this.path = path;
+    this.skipped = skipped;
     this.source = source;
     response = source.open(null, 0);
   }
@@ -47,8 +49,10 @@ public final class Listing implements Closeable {
     } catch (IOException e) {
       entry = resume(e);
     }
-    ended = entry == null;
-    if (!ended) {
+    if (entry == null) {
+      skipped.check(path, response.lastLine());
+      ended = true;
+    } else {
       last = entry;
       entries++;
     }

@@ -136,6 +136,21 @@ class SkippedEntriesTest {
   }
 
   @Test
+  void aCommandThatOmitsASkippedEntryExitsWith7() {
+    start();
+    Shell shell = new Shell(directory, sync.master.address());
+
+    for (String line :
+        List.of("ls /o/a/b", "ls -R /o", "find /o", "du /o", "count /o", "stat /o/a/b/*")) {
+      Said said = shell.run(("fs " + line).split(" "));
+      assertThat(said.exit()).as(line).isEqualTo(7);
+      assertThat(said.err()).as(line).contains(ONE);
+      assertThat(said.out()).as(line).contains("/o");
+    }
+    shell.run("fs", "ls", "/o", "/o/clean", "/o/a/b/plain").succeeds();
+  }
+
+  @Test
   void aRecursiveChangeNamesWhatItCannotReach() {
     start();
     sync.load("/o", ALL);

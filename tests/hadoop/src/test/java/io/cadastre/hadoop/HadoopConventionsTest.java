@@ -14,6 +14,8 @@ import org.apache.hadoop.fs.FilterFileSystem;
 import org.apache.hadoop.fs.LocalFileSystem;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.permission.FsPermission;
+import org.apache.hadoop.util.functional.RemoteIterators;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -110,6 +112,40 @@ class HadoopConventionsTest {
     assertThat(files.setReplication(file.suffix("-missing"), (short) 2)).isFalse();
     assertThatThrownBy(() -> files.setTimes(file, -1, 1_000))
         .isInstanceOf(UnsupportedOperationException.class);
+  }
+
+  @Test
+  void aReadThatWouldOmitASkippedNameFails() throws Exception {
+    Path top = new Path("/data/odd");
+    files.create(new Path(top, "d/plain")).close();
+    inStore("touch odd/d/$'m\\xfcller'");
+    Path copy = new Path(HadoopMaster.directory().toString(), "odd-copy");
+    Configuration allowing = HadoopMaster.configuration();
+    allowing.set("fs.cadastre.allow.skipped", "true");
+
+    try (FileSystem lenient = FileSystem.newInstance(URI.create("cadastre:///"), allowing)) {
+      for (ThrowingCallable read :
+          List.<ThrowingCallable>of(
+              () -> files.copyToLocalFile(top, copy),
+              () -> RemoteIterators.toList(files.listFiles(top, true)),
+              () -> files.globStatus(new Path(top, "*/m*")),
+              () -> files.getContentSummary(top))) {
+        assertThatThrownBy(read)
+            .hasMessageContaining("not UTF-8")
+            .hasMessageContaining("allow.skipped=true");
+      }
+      assertThat(files.listStatus(top)).hasSize(1);
+      assertThat(RemoteIterators.toList(lenient.listFiles(top, true))).hasSize(1);
+    } finally {
+      inStore("rm -r odd");
+      assertThat(files.exists(top)).isFalse();
+    }
+  }
+
+  /** Java cannot name a file in another encoding. */
+  private static void inStore(String command) throws Exception {
+    ProcessBuilder shell = new ProcessBuilder("bash", "-c", command);
+    assertThat(shell.directory(HadoopMaster.store().toFile()).start().waitFor()).isZero();
   }
 
   @Test

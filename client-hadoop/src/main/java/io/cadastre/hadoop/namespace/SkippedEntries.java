@@ -1,0 +1,34 @@
+package io.cadastre.hadoop.namespace;
+
+import io.cadastre.hadoop.config.Settings;
+import java.io.IOException;
+import java.util.Map;
+import org.apache.hadoop.conf.Configuration;
+
+/**
+ * Fails a listing or a count that lacks entries of a store, because the namespace cannot hold them.
+ * That includes the listing of one directory, from which Hadoop builds its copies and plans.
+ */
+final class SkippedEntries {
+  private final boolean allowed;
+
+  SkippedEntries(Configuration configuration) throws IOException {
+    allowed = Settings.allowsSkipped(configuration);
+  }
+
+  /**
+   * @param response a count, or the last line of a listing
+   */
+  void check(String path, Map<String, Object> response) throws IOException {
+    if (!allowed && response.containsKey("skippedEntries")) {
+      throw new IOException(
+          "The result for "
+              + path
+              + " would be incomplete: "
+              + response.get("staleReason")
+              + ". Correct the entries in the store and sync it, or set "
+              + Settings.ALLOW_SKIPPED
+              + "=true");
+    }
+  }
+}

@@ -118,7 +118,7 @@ public final class CadastreFileSystem extends FileSystem {
     RoutineCheck ofJvm = RoutineCheck.ofJvm(configuration.getClassLoader());
     routineCheck = Settings.checksCopies(settings) ? ofJvm : RoutineCheck.OFF;
     reads = new Reads(cluster, stores, settings);
-    writes = new Writes(cluster, stores, side);
+    writes = new Writes(cluster, stores, side, settings);
     timeoutMillis = Settings.timeoutMillis(settings);
     workingDirectory = getHomeDirectory();
     trashRoots = new TrashRoots(this, cluster, stores);

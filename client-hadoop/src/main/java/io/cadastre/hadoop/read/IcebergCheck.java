@@ -13,15 +13,20 @@ import java.util.zip.GZIPInputStream;
 import org.apache.hadoop.fs.Path;
 
 /**
- * Keeps Iceberg's Hadoop catalog from loading a table that its orphan removal would destroy.
+ * Keeps Iceberg's Hadoop catalog from writing or loading a table that its orphan removal would
+ * destroy.
  *
  * <p>That catalog names metadata files by the URL of its own warehouse, but lists the table at the
  * location that the metadata records. Orphan removal deletes each listed file whose path, without
  * scheme and authority, the metadata does not name. So if a table has one path in the namespace and
- * another in its store, and is used by both, live files look like orphans. The deletes may go
- * directly to the store, so loading the table is the last step that this client can refuse.
+ * another in its store, and is used by both, live files look like orphans. A catalog at the store's
+ * URL loads the table without this client, so the commit is the last step that it can refuse.
  */
-final class IcebergCheck {
+public final class IcebergCheck {
+  /** What a commit writes, and then renames to the next version. */
+  private static final Pattern NEW_METADATA_FILE =
+      Pattern.compile(".*/metadata/[0-9a-f-]{36}(\\.gz)?\\.metadata\\.json");
+
   private static final Pattern METADATA_FILE =
       Pattern.compile(".*/metadata/v\\d+(\\.gz)?\\.metadata\\.json(\\.gz)?");
   private static final Pattern RECORDED_URL =
@@ -40,6 +45,17 @@ final class IcebergCheck {
         && mayBeHadoopCatalog(CallStack.frames());
   }
 
+  /** Throws if the Hadoop catalog is committing to a table that has another path in its store. */
+  public static void checkCreate(String path, Path store) throws IOException {
+    if (path.endsWith(".metadata.json")
+        && NEW_METADATA_FILE.matcher(path).matches()
+        && !pathOf(store).equals(path)
+        && mayBeHadoopCatalog(CallStack.frames())) {
+      throw refusal(
+          path + " would be stored at " + store, "if no catalog will ever use the store's URL");
+    }
+  }
+
   private static boolean mayBeHadoopCatalog(List<StackTraceElement> frames) {
     return frames.isEmpty()
         || frames.stream().anyMatch(frame -> frame.getClassName().endsWith(HADOOP_CATALOG_CLASS));
@@ -56,7 +72,7 @@ final class IcebergCheck {
         String url = json.match().group(1);
         String path = pathOf(new Path(url));
         if (path.equals(table) || path.startsWith(metadata)) {
-          throw refusal(file, url);
+          throw refusal(file.path() + " refers to " + url, "for jobs that only read");
         }
       }
       if (json.ioException() != null) {
@@ -69,14 +85,14 @@ final class IcebergCheck {
     return url.toUri().getPath();
   }
 
-  private static IOException refusal(Entry file, String url) {
+  private static IOException refusal(String evidence, String whenSafe) {
     return new IOException(
-        file.path()
-            + " refers to "
-            + url
+        evidence
             + ", so this Iceberg table has two different paths, and remove_orphan_files would"
             + " delete live files. Mount the store at the path that it has in its own URL, or set "
             + Settings.ICEBERG_CHECK
-            + "=false for jobs that only read. See \"Iceberg\" in docs/clients/hadoop-spark.md");
+            + "=false "
+            + whenSafe
+            + ". See \"Iceberg\" in docs/clients/hadoop-spark.md");
   }
 }

@@ -1,12 +1,15 @@
 package io.cadastre.hadoop.write;
 
+import io.cadastre.hadoop.config.Settings;
 import io.cadastre.hadoop.http.Refusal;
 import io.cadastre.hadoop.namespace.Cluster;
 import io.cadastre.hadoop.namespace.Entry;
+import io.cadastre.hadoop.read.IcebergCheck;
 import io.cadastre.hadoop.store.Stores;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
+import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileAlreadyExistsException;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
@@ -22,11 +25,13 @@ public final class Writes {
   private final Cluster cluster;
   private final Stores stores;
   private final Side side;
+  private final boolean checksIceberg;
 
-  public Writes(Cluster cluster, Stores stores, Side side) {
+  public Writes(Cluster cluster, Stores stores, Side side, Configuration configuration) {
     this.cluster = cluster;
     this.stores = stores;
     this.side = side;
+    checksIceberg = Settings.checksIceberg(configuration);
   }
 
   public Write begin(String path, NewFile.Wish wish) throws IOException {
@@ -106,6 +111,9 @@ public final class Writes {
         throw outsideMounts(file.path());
       }
       Path place = Stores.path(file.storeUri());
+      if (checksIceberg) {
+        IcebergCheck.checkCreate(file.path(), place);
+      }
       FileSystem store = stores.of(place);
       Write write =
           cluster.kinds().isObjectStore(file.storeUri()) || !file.hasEntry()

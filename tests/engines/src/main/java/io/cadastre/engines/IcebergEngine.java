@@ -1,8 +1,8 @@
 package io.cadastre.engines;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.actions.DeleteOrphanFiles;
 import org.apache.iceberg.actions.DeleteOrphanFiles.PrefixMismatchMode;
@@ -16,6 +16,7 @@ final class IcebergEngine extends SparkEngine {
   private static final String TABLE = "lake.db.t";
   private static final String DATA = "/warehouse/db/t/data";
   private static final String ORPHAN = DATA + "/orphan.parquet";
+  private static final String TWO_PATHS = "two different paths";
   private static final String FOUR_ROWS = "[0,0][1,1][2,0][3,1]";
   private static final String EIGHT_ROWS = FOUR_ROWS + "[4,0][5,1][6,0][7,1]";
 
@@ -26,14 +27,15 @@ final class IcebergEngine extends SparkEngine {
   @Override
   public List<Job> jobs() {
     return List.of(
-        new Job("the manual's example", this::examples),
-        new Job("orphan removal with one URL", this::orphansWithOneUrl),
+        new Job("the manual's example", this::examples).onMountAtStorePath(),
+        new Job("orphan removal with one URL", this::orphansWithOneUrl).onMountAtStorePath(),
         new Job("orphan removal with two URLs and one path", this::orphansWithOnePath)
             .onMountAtStorePath()
             .expecting(List.of(FOUR_ROWS, "refused", "orphan exists: false", EIGHT_ROWS)),
-        new Job("orphan removal with two paths is refused", this::orphansWithTwoPaths)
-            .expecting(List.of("refused", "refused", EIGHT_ROWS, "at risk: true")),
-        new Job("leader kill during an append, then compaction", this::leaderKill));
+        new Job("a table with two paths is refused", this::twoPaths)
+            .expecting(List.of("refused", "refused", "exists: false", FOUR_ROWS)),
+        new Job("leader kill during an append, then compaction", this::leaderKill)
+            .onMountAtStorePath());
   }
 
   private List<String> orphansWithOneUrl(Place place) throws IOException, AnalysisException {
@@ -47,7 +49,7 @@ final class IcebergEngine extends SparkEngine {
    * The other writer's catalog is at the store's URL, so it commits there. With stale metadata the
    * action would take that writer's data files for orphans.
    */
-  private List<String> orphansWithOnePath(Place place) throws IOException, AnalysisException {
+  private List<String> orphansWithOnePath(Place place) throws Exception {
     rows(session(place.url()), 0, 4).writeTo(TABLE).create();
     BareStores.write(place.storeUrl() + ORPHAN, "no snapshot names this file");
     String before = read(place.url());
@@ -58,22 +60,19 @@ final class IcebergEngine extends SparkEngine {
     return List.of(before, byDefault, orphanExists(place), read(place.url()));
   }
 
-  /**
-   * The client refuses a table that was created in the store, and one that has a commit from there.
-   * The last result shows the limit that the manual states: a catalog at the store's URL loads the
-   * table without the client, and would delete live files.
-   */
-  private List<String> orphansWithTwoPaths(Place place) throws AnalysisException {
+  /** The client neither creates such a table, nor loads one that was created in the store. */
+  private List<String> twoPaths(Place place) throws Exception {
     rows(session(place.storeUrl() + "/other"), 0, 4).writeTo(TABLE).create();
-    rows(session(place.url()), 0, 4).writeTo(TABLE).create();
-    rows(session(place.storeUrl()), 4, 8).writeTo(TABLE).append();
-    List<String> atRisk = new ArrayList<>();
-    orphanRemoval(place.storeUrl()).deleteWith(atRisk::add).execute();
     return List.of(
-        tryOrphanRemoval(place.url() + "/other", "two different paths"),
-        tryOrphanRemoval(place.url(), "two different paths"),
-        read(place.storeUrl()),
-        "at risk: " + atRisk.stream().anyMatch(file -> file.endsWith("/v2.metadata.json")));
+        tryOrphanRemoval(place.url() + "/other", TWO_PATHS),
+        attempt(
+            () -> {
+              rows(session(place.url()), 0, 4).writeTo(TABLE).create();
+              return "created";
+            },
+            TWO_PATHS),
+        "exists: " + session(place.storeUrl()).catalog().tableExists(TABLE),
+        read(place.storeUrl() + "/other"));
   }
 
   /** The SQL procedure refuses to remove files that are less than a day old. */
@@ -83,9 +82,13 @@ final class IcebergEngine extends SparkEngine {
     return SparkActions.get(spark).deleteOrphanFiles(table).olderThan(Long.MAX_VALUE);
   }
 
-  private String tryOrphanRemoval(String url, String refusal) throws AnalysisException {
+  private String tryOrphanRemoval(String url, String refusal) throws Exception {
+    return attempt(() -> "removed " + orphanRemoval(url).execute().orphanFileLocations(), refusal);
+  }
+
+  private static String attempt(Callable<String> action, String refusal) throws Exception {
     try {
-      return "removed " + orphanRemoval(url).execute().orphanFileLocations();
+      return action.call();
     } catch (RuntimeException e) {
       if (!Matrix.rootCause(e).contains(refusal)) {
         throw e;

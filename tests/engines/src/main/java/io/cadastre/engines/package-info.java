@@ -16,8 +16,8 @@
  *       with a multipart file, whose KMS key must survive.
  *   <li>committer: the same jobs, with Cadastre's committer.
  *   <li>delta: checkpoints; VACUUM after another writer committed.
- *   <li>iceberg: compaction and snapshot expiry; orphan removal with one URL and with two. A dry
- *       run with two different paths confirms the case that no client can prevent.
+ *   <li>iceberg: compaction and snapshot expiry; orphan removal with one URL and with two. A table
+ *       with two different paths is refused.
  *   <li>shell: everyday commands and mistakes; concurrent renames to one name, which must have one
  *       winner even where the bare store has several.
  *   <li>distcp: -atomic; -update -delete after another writer changed both trees.

@@ -35,6 +35,10 @@ class IcebergCheckTest {
     String load(Path file) throws IOException {
       return read(file);
     }
+
+    Path write(String directory) throws IOException {
+      return commit(directory, UUID.randomUUID() + ".metadata.json", "{}");
+    }
   }
 
   private FileSystem files() throws IOException {
@@ -75,6 +79,18 @@ class IcebergCheckTest {
   }
 
   @Test
+  void aCommitToATableWithTwoPathsIsRefused() throws IOException {
+    assertThatThrownBy(() -> new HadoopTableOperations().write(table))
+        .hasMessageContaining("two different paths");
+    assertThat(HadoopMaster.store().resolve(name + "/metadata").toFile().list()).isEmpty();
+    assertThat(HadoopMaster.client().count("/data/" + name).value().getFiles()).isZero();
+
+    assertThat(read(commit(table, UUID.randomUUID() + ".metadata.json", "copy"))).isEqualTo("copy");
+    configuration.setBoolean(Settings.ICEBERG_CHECK, false);
+    assertThat(read(new HadoopTableOperations().write(table))).isEqualTo("{}");
+  }
+
+  @Test
   void suchATableCanBeCopiedAndCanBeLoadedWithoutTheCheck() throws IOException {
     String json = METADATA.formatted(tableInStore, tableInStore);
     Path file = commit(table, "v1.metadata.json", json);
@@ -91,8 +107,9 @@ class IcebergCheckTest {
   }
 
   @Test
-  void aTableWithTheSamePathInItsStoreIsLoaded() throws IOException {
+  void aTableWithTheSamePathInItsStoreIsWrittenAndLoaded() throws IOException {
     String path = HadoopMaster.mountAtItsOwnPath(name).toString();
+    assertThat(read(new HadoopTableOperations().write(path))).isEqualTo("{}");
     String json = METADATA.formatted("file://" + path, "cadastre:" + path);
     assertThat(new HadoopTableOperations().load(commit(path, "v1.metadata.json", json)))
         .isEqualTo(json);

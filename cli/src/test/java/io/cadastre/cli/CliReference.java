@@ -70,8 +70,8 @@ final class CliReference {
 
       A time without an offset is in this machine's time zone. These are refused: a day that does
       not exist, a local time that a clock change skips or repeats, and the abbreviation of another
-      zone, such as CST. `--to-time` also refuses a bare number; `--newer` reads one as milliseconds
-      ago and prints a warning. Durations are written as in [the configuration](configuration.md).
+      zone, such as CST. So is a bare number.
+      Durations are written as in [the configuration](configuration.md).
 
       ## Output
 

@@ -38,31 +38,50 @@ final class DoubtfulInputTest {
   }
 
   /**
-   * Covers {@code journal prune --keep 7 --dry-run}. A warning says that the number is read as
-   * milliseconds. Without {@code --dry-run}, the command rejects it. The exit code is 0.
+   * Covers {@code journal prune --keep 7}. The error says that the number needs a unit. The exit
+   * code is 2.
    */
   @ParameterizedTest
   @CsvSource({
     "fs find /a --newer 20261225, --newer",
-    "fs find /a --sync-interval 60, --sync-interval",
     "fs find /a --read-level bounded=2, --read-level",
-    "fs find /a -Dcadastre.user.file.metadata.sync.interval=60, cadastre.user.file",
-    "path-conf set /a cadastre.user.file.metadata.sync.schedule=3600, cadastre.user.file",
+    "fs find /a --timeout 60000, --timeout",
+    "fs wait /a --timeout 3600, --timeout",
+    "fs find /a -Dcadastre.user.call.timeout=5, cadastre.user.call.timeout",
     "fs mount --option s3.request.timeout=60 /a s3://b, s3.request.timeout",
-    "fs update-mount --option s3.connect.timeout=10 /a, s3.connect.timeout",
-    "journal prune TMP --keep 7 --dry-run, --keep",
-    "security init TMP/ca --ttl 36500 -Dcadastre.cluster.members=a=localhost:1:2:3, --ttl",
-    "version --timeout 3600, --timeout",
-    "fs find /a --read-level bounded=300, --read-level",
-    "version --timeout 30, --timeout"
+    "fs check-mount --option s3.request.timeout=60 s3://b, s3.request.timeout",
+    "fs update-mount --option s3.connect.timeout=10000 /a, s3.connect.timeout",
+    "journal prune TMP --keep 604800000 --yes, --keep",
+    "log-level set DEBUG --for 600, --for",
+    "security init TMP/ca --ttl 36500 -Dcadastre.cluster.members=a=localhost:1:2:3, --ttl"
   })
   @Tag("bad-input:option.bare.number")
-  void anImplausibleBareNumberGetsOneWarning(String line, String field) throws Exception {
+  void aDurationWithoutAUnitIsRefused(String line, String field) throws Exception {
     Result result = runAgainstAMaster(line);
+    assertThat(result.exit()).as(result.err()).isEqualTo(2);
+    assertThat(result.err()).contains(field, "a number needs a unit");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "journal prune TMP --yes --keep",
+        "journal copy --from TMP --to TMP/copy --keep",
+        "journal copy --from TMP --to TMP/copy --lock",
+        "fs feed create /a --max-age"
+      })
+  void aRetentionThatCouldMeanMonthsIsRefused(String line) throws Exception {
+    Result result = runAgainstAMaster(line + " 6m");
+    assertThat(result.exit()).as(result.err()).isEqualTo(2);
+    assertThat(result.err()).contains("minutes or months", "6min");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--sync-interval 60", "-Dcadastre.user.file.metadata.sync.interval=60"})
+  void anImplausibleSyncIntervalGetsOneWarning(String option) throws Exception {
+    Result result = runAgainstAMaster("fs find /a " + option);
     assertThat(result.exit()).as(result.err()).isZero();
-    assertThat(result.err())
-        .containsOnlyOnce("Warning: " + field)
-        .contains("has no unit and is read as milliseconds");
+    assertThat(result.err()).containsOnlyOnce("has no unit and is read as milliseconds");
   }
 
   @ParameterizedTest
@@ -88,14 +107,7 @@ final class DoubtfulInputTest {
   }
 
   @Test
-  void aBareNumberThatWouldDeleteBackupsIsRefused() throws Exception {
-    Result result = runAgainstAMaster("journal prune TMP --keep 604800 --yes");
-    assertThat(result.exit()).as(result.err()).isEqualTo(2);
-    assertThat(result.err()).contains("about 10 minutes", "604800s", "Nothing was deleted");
-  }
-
-  @Test
-  void aBareNumberKeepsItsMeaningAndWarnsInJson() throws Exception {
+  void aBareSyncIntervalKeepsItsMeaningAndWarnsInJson() throws Exception {
     FakeMaster master = FakeMaster.leader();
     try {
       master.pages.add(ListPage.newBuilder().setLast(true).build());
@@ -113,17 +125,9 @@ final class DoubtfulInputTest {
         .contains("--started-after: expected milliseconds");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"3600", "18000"})
-  void aWaitOfHoursIsNotSilentlyReadAsMilliseconds(String seconds) {
-    // The wildcard ends the command before it waits.
-    assertThat(run("fs wait /a* --masters 127.0.0.1:1 --timeout " + seconds).err())
-        .contains("such as " + seconds + "s");
-  }
-
   @Test
   void aPlausibleBareNumberGetsNoWarning() throws Exception {
-    assertThat(runAgainstAMaster("fs find /a --sync-interval 0 --timeout 60000").err()).isEmpty();
+    assertThat(runAgainstAMaster("fs find /a --sync-interval 60000 --newer 0").err()).isEmpty();
   }
 
   /**

@@ -85,7 +85,7 @@ class JournalCopyTest {
 
   @ParameterizedTest
   @CsvSource({
-    "--from SOURCE --to COPY --keep 30, with a unit",
+    "--from SOURCE --to COPY --keep 30, needs a unit",
     "--from SOURCE --to COPY --lock 0d, at least 1s",
     "--from SOURCE --to COPY --lock 7d, cannot lock files",
     "--from SOURCE --to COPY --lock-mode governance, needs --lock",

@@ -1,7 +1,5 @@
 package io.cadastre.cli.base;
 
-import io.cadastre.core.config.BareNumbers;
-import java.time.Duration;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
@@ -13,19 +11,10 @@ public abstract class CliCommand implements Callable<Integer> {
   /** Runs it; on the main thread. */
   protected abstract ExitCodes run() throws Exception;
 
-  /** A typical value of --timeout, which decides whether a bare number gets a warning. */
-  protected Duration usualTimeout() {
-    return BareNumbers.USUAL_TIMEOUT;
-  }
-
   @Override
   public final Integer call() throws Exception {
     output().warnInJson(json());
     RepeatedNames.warnings(spec).forEach(output()::warn);
-    if (context().options().timeout() != null) {
-      BareNumbers.durationWarning(context().options().timeout(), "--timeout", usualTimeout())
-          .ifPresent(output()::warn);
-    }
     ExitCodes exit;
     try {
       exit = run();

@@ -1,8 +1,5 @@
 package io.cadastre.cli.base;
 
-import io.cadastre.core.config.BareNumbers;
-import io.cadastre.core.config.DurationType;
-import java.time.Duration;
 
 /**
  * What the root command hands to the others: options, surroundings, offline tools.
@@ -19,16 +16,5 @@ public record CliContext(
 
   public Output output() {
     return environment.output();
-  }
-
-  /**
-   * Parses the duration of an option, and warns about an implausible bare number.
-   *
-   * @param usual the default, or a typical value
-   */
-  public Duration duration(String text, String option, Duration usual) {
-    Duration duration = DurationType.read(text, option);
-    BareNumbers.durationWarning(text, option, usual).ifPresent(output()::warn);
-    return duration;
   }
 }

@@ -114,22 +114,6 @@ public final class ClientFactory {
         : DurationType.read(context.options().timeout(), "--timeout");
   }
 
-  /**
-   * That time as it was written, if it was a bare number and is less than a second: who wrote it
-   * may have meant seconds.
-   */
-  static Optional<String> millisWithoutUnit(CliContext context, ClusterAddress address) {
-    String option = context.options().timeout();
-    String text =
-        option == null ? address.configuration().shown(ConfigKeys.USER_CALL_TIMEOUT) : option;
-    boolean doubtful =
-        text.strip().matches("[0-9]+") && timeout(context, address).toMillis() < 1_000;
-    return doubtful
-        ? Optional.of(
-            (option == null ? ConfigKeys.USER_CALL_TIMEOUT + "=" : "--timeout ") + text.strip())
-        : Optional.empty();
-  }
-
   /** What libraries log is no concern of the user: failures are reported by the command itself. */
   private static void quietLogs(boolean verbose) {
     if (!verbose) {

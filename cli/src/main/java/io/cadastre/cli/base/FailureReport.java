@@ -2,21 +2,15 @@ package io.cadastre.cli.base;
 
 import io.cadastre.cli.format.ListingFormat;
 import io.cadastre.core.api.ErrorInfos;
-import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.ErrorJson;
 import io.cadastre.core.json.Json;
-import java.util.EnumSet;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Turns what a command threw into words (or JSON) on standard error, and an exit code. */
 public final class FailureReport {
-  private static final Set<ErrorCode> NOBODY_ANSWERED =
-      EnumSet.of(ErrorCode.UNAVAILABLE, ErrorCode.DEADLINE_EXCEEDED);
 
   private FailureReport() {}
 
@@ -34,7 +28,7 @@ public final class FailureReport {
     }
     ExitCodes usual = exitOf(failure);
     ExitCodes exit = commandObject instanceof CliCommand own ? own.onFailure(usual) : usual;
-    String text = text(context, commandObject, failure);
+    String text = text(failure);
     if (context.json()) {
       output.note(json(failure, exit, text).toString());
     } else {
@@ -66,30 +60,6 @@ public final class FailureReport {
     return "Internal error in the command-line tool: "
         + failure
         + ". Run the command again with --verbose and report the output.";
-  }
-
-  /** As above; if a call's time may have been meant in seconds, that is what went wrong. */
-  private static String text(CliContext context, Object commandObject, Exception failure) {
-    Optional<String> written =
-        commandObject instanceof ClusterCommand command && command.address() != null
-            ? ClientFactory.millisWithoutUnit(context, command.address())
-            : Optional.empty();
-    ExitCodes exit = exitOf(failure);
-    if (written.isEmpty() || (exit != ExitCodes.UNAVAILABLE && exit != ExitCodes.UNKNOWN)) {
-      return text(failure);
-    }
-    String number = written.get().replaceAll("[^0-9]", "");
-    String cause =
-        "No answer within "
-            + number
-            + " ms ("
-            + written.get()
-            + "; write "
-            + number
-            + "s for seconds)";
-    boolean nobodyAnswered =
-        failure instanceof MetadataException reported && NOBODY_ANSWERED.contains(reported.code());
-    return nobodyAnswered ? cause : text(failure) + ". " + cause;
   }
 
   /**

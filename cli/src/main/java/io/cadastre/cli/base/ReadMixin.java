@@ -1,10 +1,10 @@
 package io.cadastre.cli.base;
 
-import io.cadastre.cli.format.TimeText;
 import io.cadastre.client.ReadOptions;
 import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
+import io.cadastre.core.config.DurationType;
 import io.cadastre.core.config.MetadataLoadType;
 import java.time.Duration;
 import picocli.CommandLine.Option;
@@ -55,7 +55,6 @@ public final class ReadMixin extends ReadingOptions {
 
   @Override
   protected void warn(Output output) {
-    super.warn(output);
     if (interval != null) {
       ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL
           .warning(interval, "--sync-interval")
@@ -66,6 +65,6 @@ public final class ReadMixin extends ReadingOptions {
   private static Duration parse(String text) {
     return text.equals(NEVER_AGAIN)
         ? Duration.ofMillis(-1)
-        : TimeText.parseDuration(text, "--sync-interval");
+        : DurationType.readOrMillis(text, "--sync-interval");
   }
 }

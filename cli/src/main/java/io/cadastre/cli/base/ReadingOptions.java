@@ -79,11 +79,7 @@ public class ReadingOptions {
   }
 
   /** Warns about implausible values, after {@link #check} has accepted them. */
-  protected void warn(Output output) {
-    if (level != null) {
-      ConfigKeys.USER_READ_LEVEL.warning(level, "--read-level").ifPresent(output::warn);
-    }
-  }
+  protected void warn(Output output) {}
 
   /** These options with the read level of the command. */
   protected final ReadOptions withLevel(ReadOptions options, Configuration configuration) {

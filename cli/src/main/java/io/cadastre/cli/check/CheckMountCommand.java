@@ -7,6 +7,7 @@ import io.cadastre.cli.base.NamespacePathConverter;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MountCheckRequest;
 import io.cadastre.client.MountOptions;
+import io.cadastre.core.config.BareNumbers;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -75,6 +76,7 @@ public final class CheckMountCommand extends ClusterCommand {
               + target
               + "' is neither an absolute path nor a store URI such as s3://bucket/prefix");
     }
+    BareNumbers.checkStoreOptions(options);
     return MountCheckRequest.ofStore(
         target, MountOptions.DEFAULT.withWritable(writable).withProperties(options));
   }

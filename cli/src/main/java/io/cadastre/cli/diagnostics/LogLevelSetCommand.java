@@ -3,7 +3,7 @@ package io.cadastre.cli.diagnostics;
 import io.cadastre.cli.base.CliFailure;
 import io.cadastre.core.api.proto.ChangeLogLevelRequest;
 import io.cadastre.core.api.proto.LoggerLevel;
-import java.time.Duration;
+import io.cadastre.core.config.DurationType;
 import java.util.List;
 import java.util.function.Predicate;
 import picocli.CommandLine.Command;
@@ -48,7 +48,7 @@ public final class LogLevelSetCommand extends LogLevelChangeCommand {
       throw CliFailure.usage("Expected [LOGGER] LEVEL, such as: io.cadastre.server.sync DEBUG");
     }
     if (duration != null) {
-      durationMillis = context().duration(duration, "--for", Duration.ofHours(1)).toMillis();
+      durationMillis = DurationType.read(duration, "--for").toMillis();
       if (durationMillis < 1) {
         throw CliFailure.usage(
             "--for: got '" + duration + "'; expected a positive duration, such as 10m");

@@ -11,6 +11,7 @@ import io.cadastre.cli.quorum.ClusterHealth;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.core.api.proto.QuorumInfo;
 import io.cadastre.core.api.proto.QuorumMember;
+import io.cadastre.core.config.DurationType;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.path.NamespacePath;
@@ -148,10 +149,9 @@ public final class DrillCommand extends ClusterCommand {
     Drill.Settings settings =
         new Drill.Settings(
             rate,
-            context().duration(interval, "--interval", Duration.ofSeconds(5)),
+            DurationType.read(interval, "--interval"),
             Optional.ofNullable(timeoutOr(null)),
-            Optional.ofNullable(maxPause)
-                .map(text -> context().duration(text, "--max-pause", Duration.ofSeconds(5))),
+            Optional.ofNullable(maxPause).map(text -> DurationType.read(text, "--max-pause")),
             !noCompare);
     QuorumInfo quorum = configured.admin().quorum();
     requireOperator(configured, quorum);

@@ -12,6 +12,7 @@ import io.cadastre.cli.format.SizeText;
 import io.cadastre.cli.format.TimeText;
 import io.cadastre.cli.journal.RepositoryView;
 import io.cadastre.client.MetadataClient;
+import io.cadastre.core.config.DurationType;
 import io.cadastre.core.error.IoErrors;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.Json;
@@ -86,8 +87,7 @@ final class DrillRestoreCommand extends CliCommand {
       }
     }
     Optional<Duration> limit =
-        Optional.ofNullable(maxLoss)
-            .map(text -> context().duration(text, "--max-loss", Duration.ofHours(1)));
+        Optional.ofNullable(maxLoss).map(text -> DurationType.read(text, "--max-loss"));
     if (offline) {
       return inScratch(place.existing(context(), repository), Optional.empty(), limit);
     }

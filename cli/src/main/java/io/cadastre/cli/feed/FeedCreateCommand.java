@@ -1,11 +1,9 @@
 package io.cadastre.cli.feed;
 
-import io.cadastre.cli.base.CliFailure;
 import io.cadastre.cli.base.ClusterCommand;
 import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.cli.format.ListingFormat;
 import io.cadastre.cli.format.SizeText;
-import io.cadastre.cli.format.TimeText;
 import io.cadastre.client.FeedOptions;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.core.api.proto.FeedInfo;
@@ -43,10 +41,7 @@ final class FeedCreateCommand extends ClusterCommand {
   @Override
   protected void check() {
     if (maxAge != null) {
-      if (maxAge.strip().matches("[0-9]+")) {
-        throw CliFailure.usage("--max-age: expected a unit, such as 12h or 7d; got " + maxAge);
-      }
-      options = options.withMaxAge(TimeText.parseDuration(maxAge, "--max-age"));
+      options = options.withMaxAge(DurationType.readRetention(maxAge, "--max-age"));
     }
     if (maxSize != null) {
       options = options.withMaxBytes(SizeText.parse(maxSize, "--max-size"));

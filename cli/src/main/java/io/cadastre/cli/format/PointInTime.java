@@ -45,7 +45,6 @@ final class PointInTime {
   private static final Pattern OFFSET =
       Pattern.compile("([-+]\\d\\d?(?::?\\d\\d)?|Z)(?: [A-Z]+|\\[[^]]+])?");
 
-  private static final Pattern WEEKS = Pattern.compile("(?i)(\\d{1,6}) ?(?:w|weeks?)");
   private static final DateTimeFormatter ZONE_NAME = DateTimeFormatter.ofPattern("z", Locale.US);
 
   private final String typed;
@@ -96,10 +95,6 @@ final class PointInTime {
     String amount = text.replaceFirst("(?i) ago$", "").replaceFirst("^-", "");
     if (NUMBER.matcher(amount).matches()) {
       throw refused("a number needs a unit; for seconds since 1970 write @SECONDS");
-    }
-    Matcher weeks = WEEKS.matcher(amount);
-    if (weeks.matches()) {
-      return Duration.ofDays(7 * Long.parseLong(weeks.group(1)));
     }
     try {
       return DurationType.read(amount, field);

@@ -1,9 +1,7 @@
 package io.cadastre.cli.format;
 
-import io.cadastre.core.config.DurationType;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.Json;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -20,17 +18,6 @@ public final class TimeText {
   static final String NO_MINUTE = "-              -";
 
   private TimeText() {}
-
-  /**
-   * A duration as the configuration reads it: `500ms`, `10 s`, `1m30s`; a bare number is
-   * milliseconds.
-   *
-   * @param field the option, for the message
-   * @throws MetadataException INVALID_ARGUMENT
-   */
-  public static Duration parseDuration(String text, String field) {
-    return DurationType.read(text, field);
-  }
 
   /**
    * A point in time: a date with or without a time, the most recent occurrence of a time of day, or

@@ -149,24 +149,10 @@ final class FindCommand extends EachPathCommand {
     anyCase = nameInAnyCase == null ? null : checked(nameInAnyCase);
   }
 
-  /** A bare number is a duration here, as documented, though it may look like a date. */
   private long since(long nowMillis) {
-    String text = newer.strip();
-    if (!text.matches("[0-9]+")) {
-      return TimeText.parseSince(newer, "--newer", nowMillis, context().environment().zone());
-    }
-    long millis = TimeText.parseDuration(text, "--newer").toMillis();
-    if (millis > 0) {
-      output()
-          .warn(
-              "--newer: '"
-                  + text
-                  + "' has no unit and is read as milliseconds ago ("
-                  + TimeText.elapsed(millis)
-                  + "); write a duration such as 7d, a date such as 2026-12-17, or @SECONDS since"
-                  + " 1970");
-    }
-    return nowMillis - millis;
+    return newer.strip().equals("0")
+        ? nowMillis
+        : TimeText.parseSince(newer, "--newer", nowMillis, context().environment().zone());
   }
 
   @Override

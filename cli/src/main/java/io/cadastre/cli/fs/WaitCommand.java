@@ -8,7 +8,6 @@ import io.cadastre.cli.format.ListingFormat;
 import io.cadastre.client.Answer;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.core.api.proto.FileStatus;
-import io.cadastre.core.config.BareNumbers;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.StatusJson;
@@ -38,11 +37,6 @@ final class WaitCommand extends ClusterCommand {
   @Override
   protected boolean timeoutLimitsRequests() {
     return false;
-  }
-
-  @Override
-  protected Duration usualTimeout() {
-    return BareNumbers.USUAL_WAIT;
   }
 
   @Override

@@ -4,7 +4,7 @@ import io.cadastre.cli.base.BackupTools;
 import io.cadastre.cli.base.CliCommand;
 import io.cadastre.cli.base.CliFailure;
 import io.cadastre.cli.base.ExitCodes;
-import io.cadastre.cli.format.TimeText;
+import io.cadastre.core.config.DurationType;
 import io.cadastre.core.repository.ObjectLock;
 import io.cadastre.core.repository.RepositoryUris;
 import java.io.IOException;
@@ -101,11 +101,12 @@ final class JournalCopyCommand extends CliCommand {
     if (lock == null && lockMode != null) {
       throw CliFailure.usage("--lock-mode needs --lock with a period, such as --lock 7d");
     }
-    Optional<Duration> limit = period(maxAge, "--max-age");
+    Optional<Duration> limit =
+        Optional.ofNullable(maxAge).map(text -> DurationType.read(text, "--max-age"));
     BackupTools.CopySettings settings =
         new BackupTools.CopySettings(
-            period(keep, "--keep").orElseThrow(),
-            period(lock, "--lock"),
+            retention(keep, "--keep"),
+            Optional.ofNullable(lock).map(text -> retention(text, "--lock")),
             lockMode == null ? ObjectLock.Mode.COMPLIANCE : lockMode,
             verify);
     BackupTools.Place source = place.of(context(), from);
@@ -135,17 +136,12 @@ final class JournalCopyCommand extends CliCommand {
     return List.copyOf(points.keySet());
   }
 
-  /** A bare number would mean milliseconds, and so delete backups or leave them unlocked. */
-  private static Optional<Duration> period(String text, String option) {
-    if (text == null) {
-      return Optional.empty();
+  private static Duration retention(String text, String option) {
+    Duration period = DurationType.readRetention(text, option);
+    if (period.toSeconds() < 1) {
+      throw CliFailure.usage(option + ": got '" + text + "'; expected at least 1s, such as 7d");
     }
-    Duration period = TimeText.parseDuration(text, option);
-    if (text.chars().noneMatch(Character::isLetter) || period.toSeconds() < 1) {
-      throw CliFailure.usage(
-          option + ": got '" + text + "'; expected at least 1s, with a unit, such as 7d");
-    }
-    return Optional.of(period);
+    return period;
   }
 
   /** Two sites may have buckets of the same name. */

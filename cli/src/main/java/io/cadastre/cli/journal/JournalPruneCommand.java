@@ -4,13 +4,8 @@ import io.cadastre.cli.base.BackupTools;
 import io.cadastre.cli.base.CliCommand;
 import io.cadastre.cli.base.Confirmation;
 import io.cadastre.cli.base.ExitCodes;
-import io.cadastre.core.config.BareNumbers;
-import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.DurationType;
-import io.cadastre.core.error.ErrorCode;
-import io.cadastre.core.error.MetadataException;
 import java.time.Duration;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -48,17 +43,7 @@ final class JournalPruneCommand extends CliCommand {
 
   @Override
   protected ExitCodes run() {
-    Duration age = DurationType.read(keep, "--keep");
-    Optional<String> doubt =
-        BareNumbers.durationWarning(keep, "--keep", ConfigKeys.BACKUP_KEEP.defaultValue());
-    if (doubt.isPresent()) {
-      if (!dryRun) {
-        // A warning would come too late: the backups would be gone.
-        throw new MetadataException(
-            ErrorCode.INVALID_ARGUMENT, doubt.get() + ". Nothing was deleted");
-      }
-      output().warn(doubt.get());
-    }
+    Duration age = DurationType.readRetention(keep, "--keep");
     BackupTools.Prune prune =
         context().journalTools().backups().prune(place.existing(context(), repository), age);
     BackupTools.Report preview = prune.preview();

@@ -66,7 +66,7 @@ public sealed class RepositoryPlace permits RepositoryView {
       all.putAll(configuration.orElseThrow().get(ConfigKeys.BACKUP_OPTIONS));
     }
     all.putAll(options);
-    BareNumbers.storeOptionWarnings(options).forEach(context.output()::warn);
+    BareNumbers.checkStoreOptions(options);
     return new BackupTools.Place(
         uri(given, "--option", all), all, plugins(configuration), asOfMillis(context));
   }
@@ -77,7 +77,7 @@ public sealed class RepositoryPlace permits RepositoryView {
 
   /** The destination of a copy, which never gets the options of the masters' repository. */
   static BackupTools.Place ofCopy(CliContext context, String text, Map<String, String> options) {
-    BareNumbers.storeOptionWarnings(options).forEach(context.output()::warn);
+    BareNumbers.checkStoreOptions(options);
     String uri = uri(text, "--to-option", options);
     if (!isStore(uri) && !Files.isDirectory(Path.of(uri))) {
       throw CliFailure.usage("--to: there is no directory " + uri + "; mount or create it");

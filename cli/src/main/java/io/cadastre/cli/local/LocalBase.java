@@ -4,7 +4,7 @@ import io.cadastre.cli.base.CliCommand;
 import io.cadastre.cli.base.ClusterLocator;
 import io.cadastre.cli.base.PropertiesFile;
 import io.cadastre.cli.format.Table;
-import io.cadastre.cli.format.TimeText;
+import io.cadastre.core.config.DurationType;
 import io.cadastre.core.json.Json;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +29,7 @@ abstract class LocalBase extends CliCommand {
   /** `--timeout`, or this default. */
   final Duration timeoutOr(Duration otherwise) {
     String given = context().options().timeout();
-    return given == null ? otherwise : TimeText.parseDuration(given, "--timeout");
+    return given == null ? otherwise : DurationType.read(given, "--timeout");
   }
 
   final LocalCluster cluster(LocalDirectory directory, LocalState state) {

@@ -97,7 +97,7 @@ public final class MountCommand extends ClusterCommand {
 
   @Override
   protected void check() {
-    BareNumbers.storeOptionWarnings(options).forEach(output()::warn);
+    BareNumbers.checkStoreOptions(options);
     if ((path == null) != (storeUri == null)) {
       throw CliFailure.usage("Missing STORE-URI; expected: mount PATH STORE-URI");
     }

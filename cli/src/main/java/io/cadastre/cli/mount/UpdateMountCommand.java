@@ -71,7 +71,7 @@ public final class UpdateMountCommand extends ClusterCommand {
 
   @Override
   protected void check() {
-    BareNumbers.storeOptionWarnings(options).forEach(output()::warn);
+    BareNumbers.checkStoreOptions(options);
     interval.check(output());
     if (all
         && (path != null || !activate || acceptRoot || !options.isEmpty() || interval.isGiven())) {

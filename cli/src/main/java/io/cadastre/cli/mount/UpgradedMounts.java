@@ -149,6 +149,6 @@ public final class UpgradedMounts {
 
   private static <T> Optional<T> value(Map<String, String> settings, ConfigKey<T> key) {
     return Optional.ofNullable(settings.get(key.name()))
-        .map(text -> key.parse(text, "the cluster"));
+        .map(text -> key.parse(key.fromStored(text), "the cluster"));
   }
 }

@@ -1,19 +1,17 @@
 package io.cadastre.cli.security;
 
-import io.cadastre.cli.base.CliContext;
 import io.cadastre.cli.base.Output;
 import io.cadastre.core.config.ConfigKey;
 import io.cadastre.core.config.ConfigKeys;
+import io.cadastre.core.config.DurationType;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.tls.CertificateDirectory;
 import io.cadastre.core.tls.TlsFiles;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Where certificates are made, and for how long. */
 final class IssueOptions {
@@ -32,16 +30,12 @@ final class IssueOptions {
       description = "How long new certificates are valid (default 365d).")
   private String ttl;
 
-  @Spec(Spec.Target.MIXEE)
-  private CommandSpec command;
-
   Path directory() {
     return directory.toAbsolutePath().normalize();
   }
 
   Duration ttl() {
-    CliContext context = ((CliContext.Holder) command.root().userObject()).context();
-    Duration time = context.duration(ttl, "--ttl", Duration.ofDays(365));
+    Duration time = DurationType.read(ttl, "--ttl");
     if (time.isZero()) {
       throw MetadataException.invalid("--ttl", "must be greater than 0");
     }

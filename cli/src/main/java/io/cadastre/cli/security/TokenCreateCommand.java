@@ -5,6 +5,7 @@ import io.cadastre.cli.base.ClusterCommand;
 import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.core.api.proto.NodeInfo;
+import io.cadastre.core.config.DurationType;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.token.AccessToken;
@@ -59,7 +60,7 @@ final class TokenCreateCommand extends ClusterCommand {
   }
 
   private Duration ttl() {
-    return context().duration(ttl, "--ttl", Duration.ofDays(90));
+    return DurationType.read(ttl, "--ttl");
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.cadastre.client.MetadataClient;
 import io.cadastre.core.api.TopQuery;
 import io.cadastre.core.api.proto.TopReport;
 import io.cadastre.core.api.proto.TopRequest;
+import io.cadastre.core.config.DurationType;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.TopJson;
 import java.time.Duration;
@@ -74,10 +75,10 @@ public final class TopCommand extends ClusterCommand {
             .setDepth(TopQuery.depth(depth, "--depth"))
             .setMaster(master)
             .build();
-    pause = context().duration(interval, "--interval", Duration.ofSeconds(2));
+    pause = DurationType.read(interval, "--interval");
     if (pause.compareTo(MIN_INTERVAL) < 0) {
       throw MetadataException.invalid(
-          "--interval", "expected at least 100ms, got '" + interval + "'; write seconds as 2s");
+          "--interval", "expected at least 100ms, got '" + interval + "'");
     }
     if (once && watch) {
       throw MetadataException.invalid("--once", "cannot be combined with --watch");

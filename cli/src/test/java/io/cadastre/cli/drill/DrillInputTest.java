@@ -42,7 +42,7 @@ class DrillInputTest {
 
   @Test
   void aTimeoutOfMillisecondsIsRefused() {
-    assertRefused(drill("--fault=:", "--timeout=30"), "at least 1s");
+    assertRefused(drill("--fault=:", "--timeout=30ms"), "at least 1s");
   }
 
   @Test

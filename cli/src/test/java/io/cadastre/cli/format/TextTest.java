@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import io.cadastre.core.config.DurationType;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.Glob;
@@ -51,7 +52,7 @@ final class TextTest {
 
   @ParameterizedTest
   @CsvSource({
-    "500,500",
+    "2w,1209600000",
     "500ms,500",
     "10s,10000",
     "5m,300000",
@@ -61,13 +62,13 @@ final class TextTest {
     "1.5s,1500"
   })
   void parsesDurations(String text, long millis) {
-    assertThat(TimeText.parseDuration(text, "--newer").toMillis()).isEqualTo(millis);
+    assertThat(DurationType.read(text, "--newer").toMillis()).isEqualTo(millis);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "-5", "1.5", "s", "10y", "999999999999999d"})
   void refusesWrongDurations(String text) {
-    assertThatThrownBy(() -> TimeText.parseDuration(text, "--newer"))
+    assertThatThrownBy(() -> DurationType.read(text, "--newer"))
         .hasMessageStartingWith("--newer: got '" + text + "'")
         .hasMessageContaining("; expected a duration");
   }

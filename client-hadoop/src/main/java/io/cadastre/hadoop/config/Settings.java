@@ -5,11 +5,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Paths;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -52,6 +50,7 @@ public final class Settings {
   private static final String FILE = "file:";
   private static final String ENVIRONMENT = "env:";
   private static final Pattern ENCODING_BYTES = Pattern.compile("^[\\x80-\\xff]+|\\x00");
+  private static final Pattern BARE_NUMBER = Pattern.compile("0*[1-9][0-9]*");
   private static final Pattern PRINTABLE = Pattern.compile("[!-~]+");
 
   /** Set by distcp's own defaults, which it loads before it opens a file system. */
@@ -177,31 +176,24 @@ public final class Settings {
     }
   }
 
-  /** Logs each duration that has no unit and may have been meant as seconds, once in a process. */
-  public static void warnOfBareNumbers(Configuration configuration) {
-    for (String key : Arrays.asList(SYNC_INTERVAL, TIMEOUT, COMMIT_WAIT)) {
-      bareNumberWarning(key, configuration.getTrimmed(key, ""))
-          .filter(WARNED::add)
-          .ifPresent(warning -> LOG.warning(warning));
+  /**
+   * Logs a sync interval that has no unit and may have been meant as seconds, once in a process. As
+   * for the masters, only whole seconds, such as 5000, are evidently milliseconds.
+   */
+  public static void warnOfBareInterval(Configuration configuration) {
+    String text = configuration.getTrimmed(SYNC_INTERVAL, "");
+    if (BARE_NUMBER.matcher(text).matches() && !text.endsWith("000") && WARNED.add(text)) {
+      LOG.warning(
+          SYNC_INTERVAL
+              + ": '"
+              + text
+              + "' has no unit and is read as milliseconds; "
+              + addUnit(text));
     }
   }
 
-  /**
-   * The rule of the masters' BareNumbers: only whole seconds, such as 5000, are evidently meant.
-   */
-  private static Optional<String> bareNumberWarning(String key, String text) {
-    if (!text.matches("0*[1-9][0-9]*") || text.endsWith("000")) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        key
-            + ": '"
-            + text
-            + "' has no unit and is read as milliseconds; add a unit, such as "
-            + text
-            + "s or "
-            + text
-            + "ms");
+  private static String addUnit(String number) {
+    return "add a unit, such as " + number + "s or " + number + "ms";
   }
 
   /** How long a request is retried before it fails. */
@@ -251,6 +243,10 @@ public final class Settings {
 
   /** Hadoop's own error does not name the setting. */
   private static long millis(Configuration configuration, String key, long otherwise) {
+    String text = configuration.getTrimmed(key, "");
+    if (BARE_NUMBER.matcher(text).matches()) {
+      throw new NumberFormatException(key + ": '" + text + "' has no unit; " + addUnit(text));
+    }
     try {
       return configuration.getTimeDuration(key, otherwise, TimeUnit.MILLISECONDS);
     } catch (NumberFormatException e) {

@@ -74,7 +74,7 @@ public final class Masters {
     this.caller = caller;
     syncHeaders = Settings.syncHeaders(configuration);
     timeoutMillis = Settings.timeoutMillis(configuration);
-    Settings.warnOfBareNumbers(configuration);
+    Settings.warnOfBareInterval(configuration);
     // A single master has no substitute, so its health does not matter.
     this.silenceMillis = masters.size() == 1 ? Integer.MAX_VALUE : silenceMillis;
     String ca = configuration.getTrimmed(Settings.TLS_CA, "");

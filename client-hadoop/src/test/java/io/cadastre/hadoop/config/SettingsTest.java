@@ -36,13 +36,15 @@ class SettingsTest {
 
     assertThatThrownBy(() -> SocketServer.fileSystem(configuration).close())
         .hasMessageContainingAll(key, "'soon'");
+    configuration.set(key, "5000");
+    assertThatThrownBy(() -> SocketServer.fileSystem(configuration).close())
+        .hasMessageContainingAll(key, "5000ms");
   }
 
   @Test
-  void aDurationThatMayMeanSecondsIsLogged() throws IOException {
+  void aSyncIntervalThatMayMeanSecondsIsLogged() throws IOException {
     Configuration configuration = SocketServer.configuration("127.0.0.1:1");
-    configuration.set(Settings.TIMEOUT, "3600");
-    configuration.set(Settings.COMMIT_WAIT, "5000");
+    configuration.set(Settings.SYNC_INTERVAL, "3600");
     ByteArrayOutputStream log = new ByteArrayOutputStream();
     Handler handler = new StreamHandler(log, new SimpleFormatter());
     Logger logger = Logger.getLogger(Settings.class.getName());
@@ -54,8 +56,6 @@ class SettingsTest {
       handler.close();
     }
 
-    assertThat(log.toString("UTF-8"))
-        .contains(Settings.TIMEOUT + ": '3600' has no unit")
-        .doesNotContain(Settings.COMMIT_WAIT);
+    assertThat(log.toString("UTF-8")).contains(Settings.SYNC_INTERVAL + ": '3600' has no unit");
   }
 }

@@ -29,7 +29,7 @@ public interface BackupKeys {
           .doc("A new backup is made when the newest one in the repository reaches this age.");
 
   ConfigKey<Duration> BACKUP_KEEP =
-      key("cadastre.master.backup.keep", DurationType.between("1m", "36500d"))
+      key("cadastre.master.backup.keep", DurationType.retention("1min", "36500d"))
           .defaultValue("7d")
           .doc(
               "The retention of this cluster's backups. Older ones are deleted before the next"

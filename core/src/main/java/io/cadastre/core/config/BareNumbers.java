@@ -1,15 +1,13 @@
 package io.cadastre.core.config;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Warnings about numbers without a unit. Such a number means milliseconds or bytes, but may have
- * been meant in a larger unit. Adding the unit ends the warning.
+ * Numbers without a unit, where a type accepts them. Such a number means milliseconds or bytes, but
+ * may have been meant in a larger unit, and then gets a warning.
  */
 public final class BareNumbers {
   private static final Pattern POSITIVE = Pattern.compile("0*[1-9][0-9]{0,17}");
@@ -26,9 +24,9 @@ public final class BareNumbers {
   private BareNumbers() {}
 
   /**
-   * The warning about a duration in an option, if it is an implausible bare number.
+   * The warning about a duration in a request, if it is an implausible bare number.
    *
-   * @param field the option, for the message
+   * @param field the name, for the message
    * @param usual the default, or a typical value
    */
   public static Optional<String> durationWarning(String text, String field, Duration usual) {
@@ -36,15 +34,18 @@ public final class BareNumbers {
   }
 
   /**
-   * The warnings about the options of a store. Hadoop's own options are left out, because each has
-   * its own unit.
+   * Refuses a duration without a unit in the typed options of a store. The store itself accepts
+   * one, because mounts have stored them. Each of Hadoop's own options has its own unit.
+   *
+   * @throws io.cadastre.core.error.MetadataException INVALID_ARGUMENT
    */
-  public static List<String> storeOptionWarnings(Map<String, String> options) {
-    return new TreeMap<>(options)
-        .entrySet().stream()
-            .filter(option -> STORE_DURATION.matcher(option.getKey()).matches())
-            .flatMap(it -> durationWarning(it.getValue(), it.getKey(), USUAL_TIMEOUT).stream())
-            .toList();
+  public static void checkStoreOptions(Map<String, String> options) {
+    options.forEach(
+        (name, text) -> {
+          if (STORE_DURATION.matcher(name).matches() && POSITIVE.matcher(text.strip()).matches()) {
+            DurationType.read(text, name);
+          }
+        });
   }
 
   static Optional<String> duration(String text, Duration usual) {
@@ -55,23 +56,19 @@ public final class BareNumbers {
     if (isEvidentlyMillis(millis, usual)) {
       return Optional.empty();
     }
-    String longUnit = usual.toDays() > 0 && millis < 1_000 ? text + "d, " : "";
     return Optional.of(
         "'"
             + text
             + "' has no unit and is read as milliseconds"
             + approximately(millis)
             + "; add a unit, such as "
-            + longUnit
             + (text + "s or " + text + "ms"));
   }
 
-  /** Such as 5000 for a timeout, or 150 where values below a second are usual. 3600 is not. */
+  /** Such as 5000 for a timeout. 3600 is not. */
   private static boolean isEvidentlyMillis(long millis, Duration usual) {
-    boolean nearUsual = millis >= usual.toMillis() / 10;
     return millis % 1_000 == 0
-        ? nearUsual || usual.compareTo(USUAL_WAIT) < 0
-        : nearUsual && usual.toMillis() < 1_000;
+        && (millis >= usual.toMillis() / 10 || usual.compareTo(USUAL_WAIT) < 0);
   }
 
   /** Implausible is less than the usual value in the next smaller unit. */

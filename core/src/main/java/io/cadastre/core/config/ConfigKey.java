@@ -139,6 +139,13 @@ public final class ConfigKey<T> {
   }
 
   /**
+   * Returns a policy's value in a form that {@link #parse} accepts, whichever release stored it.
+   */
+  public String fromStored(String text) {
+    return type.fromStored(text);
+  }
+
+  /**
    * Explains how a value is interpreted, if it is valid but probably not what was meant. An invalid
    * value gets no warning: {@link #parse} reports it.
    *

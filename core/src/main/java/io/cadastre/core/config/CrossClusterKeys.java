@@ -16,7 +16,7 @@ public interface CrossClusterKeys {
                   + " peer clusters to read.");
 
   ConfigKey<Duration> STORE_CHANGES_LIFE =
-      key("cadastre.master.ufs.changes.ttl", DurationType.between("1m", "365d"))
+      key("cadastre.master.ufs.changes.ttl", DurationType.retention("1min", "365d"))
           .formerly("cadastre.master.store.changes.life")
           .defaultValue("7d")
           .doc("The maximum time for which a store change is retained for peer clusters to read.");

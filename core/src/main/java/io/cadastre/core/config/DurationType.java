@@ -7,39 +7,67 @@ import java.util.regex.Pattern;
 
 /**
  * A duration in whole milliseconds: {@code 500ms}, {@code 10s}, {@code 5m}, {@code 24h}, {@code
- * 7d}, with the units in words too, {@code 1.5h}, {@code 1m30s}; a bare number is milliseconds.
+ * 7d}, with the units in words too, {@code 1.5h}, {@code 1m30s}. Every number but 0 needs a unit.
  * Where it is allowed, {@code never} or {@code -1} means never and is returned as a duration of -1
  * ms.
  */
 public final class DurationType implements ValueType<Duration> {
   static final Duration NEVER = Duration.ofMillis(-1);
 
-  private static final DurationType ANY = new DurationType("0", Long.MAX_VALUE + "", false);
+  private static final String MAX = Long.MAX_VALUE + "";
+  private static final DurationType ANY = between("0", MAX);
+  private static final DurationType ANY_OR_MILLIS = ANY.orMillis();
+  private static final DurationType ANY_RETENTION = retention("0", MAX);
 
-  /** A typical value of a key whose default is never: those are intervals between syncs. */
+  /** A typical sync interval, which is the only key that may lack a unit. */
   private static final Duration USUAL_INTERVAL = Duration.ofMinutes(30);
 
   /** What every release reads. */
   private static final Pattern PLAIN = Pattern.compile("-1|[0-9]{1,18} ?(?:ms|s|m|h|d|)");
 
+  private enum Syntax {
+    WITH_UNIT,
+    OR_MILLIS,
+    RETENTION
+  }
+
   private final long minMillis;
   private final long maxMillis;
   private final boolean neverAllowed;
   private final String range;
+  private final Syntax syntax;
 
-  private DurationType(String min, String max, boolean neverAllowed) {
-    this.minMillis = millis(min);
-    this.maxMillis = millis(max);
+  private DurationType(
+      long minMillis, long maxMillis, String range, boolean neverAllowed, Syntax syntax) {
+    this.minMillis = minMillis;
+    this.maxMillis = maxMillis;
+    this.range = range;
     this.neverAllowed = neverAllowed;
-    this.range = min + " to " + max;
+    this.syntax = syntax;
+  }
+
+  private static DurationType of(String min, String max, boolean neverAllowed, Syntax syntax) {
+    return new DurationType(millis(min), millis(max), min + " to " + max, neverAllowed, syntax);
   }
 
   public static DurationType between(String min, String max) {
-    return new DurationType(min, max, false);
+    return of(min, max, false, Syntax.WITH_UNIT);
   }
 
   public static DurationType betweenOrNever(String min, String max) {
-    return new DurationType(min, max, true);
+    return of(min, max, true, Syntax.WITH_UNIT);
+  }
+
+  /** How long data is kept. Refuses {@code 6m}, which means months to other backup programs. */
+  static DurationType retention(String min, String max) {
+    return of(min, max, false, Syntax.RETENTION);
+  }
+
+  /**
+   * Also reads a bare number, as milliseconds: in a sync interval, and in what a mount has stored.
+   */
+  public DurationType orMillis() {
+    return new DurationType(minMillis, maxMillis, range, neverAllowed, Syntax.OR_MILLIS);
   }
 
   /**
@@ -52,22 +80,53 @@ public final class DurationType implements ValueType<Duration> {
     return WrittenText.read(ANY, text, field, "", false);
   }
 
+  /** Like {@link #read}, for a sync interval or a field of the HTTP API: see {@link #orMillis}. */
+  public static Duration readOrMillis(String text, String field) {
+    return WrittenText.read(ANY_OR_MILLIS, text, field, "", false);
+  }
+
+  /** Like {@link #read}, for a {@link #retention}. */
+  public static Duration readRetention(String text, String field) {
+    return WrittenText.read(ANY_RETENTION, text, field, "", false);
+  }
+
   @Override
   public Duration parse(String text) {
     if (neverAllowed && (text.equals("-1") || text.equalsIgnoreCase("never"))) {
       return NEVER;
     }
     long millis = millis(text);
+    if (millis > 0 && syntax != Syntax.OR_MILLIS) {
+      checkUnit(text);
+    }
     if (millis < minMillis || millis > maxMillis) {
       throw new IllegalArgumentException("out of range");
     }
     return Duration.ofMillis(millis);
   }
 
+  private void checkUnit(String text) {
+    String number = text.replaceAll("[^0-9.]", "");
+    String units = text.replaceAll("\\P{L}", "");
+    if (units.isEmpty()) {
+      String other = syntax == Syntax.RETENTION ? "d" : "ms";
+      throw new IllegalArgumentException(
+          "a number needs a unit, such as " + number + "s or " + number + other);
+    } else if (units.equals("m") && syntax == Syntax.RETENTION) {
+      throw new IllegalArgumentException(
+          "m could mean minutes or months; write " + number + "min, or days such as 30d");
+    }
+  }
+
+  @Override
+  public String fromStored(String text) {
+    return text.matches("[0-9]++ ?") ? text + "ms" : text;
+  }
+
   @Override
   public String plain(String text) {
     Duration duration = parse(text);
-    if (PLAIN.matcher(text).matches()) {
+    if (syntax == Syntax.RETENTION || PLAIN.matcher(text).matches()) {
       return text;
     }
     return text(duration.toMillis());
@@ -88,9 +147,7 @@ public final class DurationType implements ValueType<Duration> {
 
   @Override
   public Optional<String> warning(String text, String defaultText) {
-    Duration byDefault = parse(defaultText);
-    boolean isUsual = !byDefault.equals(NEVER) && !byDefault.isZero();
-    return BareNumbers.duration(text, isUsual ? byDefault : USUAL_INTERVAL);
+    return BareNumbers.duration(text, USUAL_INTERVAL);
   }
 
   private static long millis(String text) {
@@ -103,7 +160,7 @@ public final class DurationType implements ValueType<Duration> {
 
   private static long unit(String name) {
     if (name.equals("M")) {
-      throw new IllegalArgumentException("M could mean months; write m or min for minutes");
+      throw new IllegalArgumentException("M could mean months; write min for minutes");
     }
     return switch (name.toLowerCase(Locale.ROOT)) {
       case "", "ms", "msec", "msecs", "millis", "millisecond", "milliseconds" -> 1;
@@ -111,6 +168,7 @@ public final class DurationType implements ValueType<Duration> {
       case "m", "min", "mins", "minute", "minutes" -> 60_000;
       case "h", "hr", "hrs", "hour", "hours" -> 3_600_000;
       case "d", "day", "days" -> 86_400_000;
+      case "w", "week", "weeks" -> 604_800_000;
       default -> throw new IllegalArgumentException("unknown unit '" + name + "'");
     };
   }
@@ -119,7 +177,9 @@ public final class DurationType implements ValueType<Duration> {
   public String expected() {
     return "a duration"
         + (maxMillis == Long.MAX_VALUE ? "" : " from " + range)
-        + ", such as 500ms, 10s, 5m, 24h or 7d (a bare number is milliseconds)"
+        + (syntax == Syntax.RETENTION
+            ? ", such as 90min, 24h, 7d or 2w"
+            : ", such as 500ms, 10s, 5m, 24h or 7d")
         + (neverAllowed ? ", or never" : "");
   }
 

@@ -2,7 +2,6 @@ package io.cadastre.core.config;
 
 import io.cadastre.core.config.MetadataReadLevel.Kind;
 import java.util.Locale;
-import java.util.Optional;
 
 /**
  * A {@link MetadataReadLevel}: {@code linearizable}, {@code session}, {@code bounded=2s}, {@code
@@ -39,11 +38,6 @@ public final class ReadLevelType implements ValueType<MetadataReadLevel> {
       case "bounded" -> throw new IllegalArgumentException("bounded needs a maximum staleness");
       default -> throw new IllegalArgumentException();
     };
-  }
-
-  @Override
-  public Optional<String> warning(String text, String defaultText) {
-    return BOUND.warning(WrittenText.stripped(text.substring(text.indexOf('=') + 1)), "1s");
   }
 
   @Override

@@ -11,7 +11,9 @@ import java.time.Duration;
 @ConfigSection("Metadata sync")
 public interface SyncKeys {
   ConfigKey<Duration> USER_FILE_METADATA_SYNC_INTERVAL =
-      key("cadastre.user.file.metadata.sync.interval", DurationType.betweenOrNever("0", "3650d"))
+      key(
+              "cadastre.user.file.metadata.sync.interval",
+              DurationType.betweenOrNever("0", "3650d").orMillis())
           .scopes(MASTER, CLIENT, POLICY)
           .defaultValue("0")
           .doc(

@@ -21,6 +21,11 @@ public interface ValueType<T> {
     return text;
   }
 
+  /** The form in which {@link #parse} accepts a value that an earlier release may have stored. */
+  default String fromStored(String text) {
+    return text;
+  }
+
   /**
    * Says how the text is read, if it is valid but probably not what was meant.
    *

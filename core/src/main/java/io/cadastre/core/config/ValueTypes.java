@@ -1,5 +1,6 @@
 package io.cadastre.core.config;
 
+import io.cadastre.core.error.MetadataException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -370,15 +371,14 @@ final class ValueTypes {
               throw new IllegalArgumentException(part.substring(0, equals) + " is listed twice");
             }
           }
+          try {
+            BareNumbers.checkStoreOptions(options);
+          } catch (MetadataException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+          }
           return Map.copyOf(options);
         };
-    return list(
-        new SimpleType<>(
-            parser,
-            "NAME=VALUE pairs, separated by commas",
-            "options",
-            "",
-            text -> BareNumbers.storeOptionWarnings(parser.apply(text)).stream().findFirst()));
+    return list(new SimpleType<>(parser, "NAME=VALUE pairs, separated by commas", "options", ""));
   }
 
   static ValueType<ClusterMembers> clusterMembers() {

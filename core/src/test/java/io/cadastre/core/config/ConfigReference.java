@@ -60,12 +60,12 @@ final class ConfigReference {
 
       ## Syntax
 
-      - **Durations**: `500ms`, `10s`, `5m`, `24h`, `7d`, also `1.5h`, `1m30s` and `10 seconds`. A bare number is milliseconds. Where -1 is
-        allowed, so is `never`. Command line options such as `--timeout` follow the same rules.
-      - **Sizes**: `64KB`, `64MB`, `1.5GB`, `1TB`, in multiples of 1024. A bare number is bytes.
-      - **Bare numbers** cause a warning, unless they are evidently milliseconds or bytes, as a timeout of `5000` is. For example,
-        `cadastre.master.backup.keep=604800` means 10 minutes, not a week. Masters report the warning in their log and in `/health`, and
-        commands on standard error. Add a unit to remove it.
+      - **Durations**: `500ms`, `10s`, `5m`, `24h`, `7d`, `2w`, also `1.5h`, `1m30s` and `10 seconds`. Every number but 0 and -1 needs a unit.
+        Where -1 is allowed, so is `never`. Command line options such as `--timeout`, and the options of stores, follow the same rules.
+      - **Retentions** of backups, locks, feeds and the change log need `min` for minutes, because `6m` could mean months.
+      - **Sizes**: `64KB`, `64MB`, `1.5GB`, `1TB`, in multiples of 1024.
+      - **A bare number** is bytes in a size, and milliseconds in the sync interval, as in Alluxio. An implausible one, such as the interval
+        `60`, causes a warning in the master's log and health, or on a command's standard error.
       - **Booleans**: `true` or `false`, `yes` or `no`, `on` or `off`, `1` or `0`.
       - **Comments, quotes and lists** follow the [rules for all text files](text-files.md). The superuser, the supergroup and the operators
         are one name each: a list there is read as one name, with a warning.

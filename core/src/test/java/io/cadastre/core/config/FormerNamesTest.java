@@ -122,13 +122,8 @@ class FormerNamesTest {
         .hasMessageContaining("must be at most " + life + ": '5s'");
     assertThatThrownBy(() -> ConfigKeys.require(life, ConfigScope.POLICY))
         .hasMessageStartingWith(life + ": has no effect here");
-    String keep = "cadastre.master.store.changes.life";
-    Configuration configuration = ConfigurationLoader.load(ConfigScope.MASTER, with(keep, "86400"));
-    assertThat(configuration.warnings(ConfigScope.MASTER))
-        .singleElement()
-        .asString()
-        .startsWith(keep);
-    assertThat(configuration.explicit()).containsEntry(keep, "86400");
+    assertThat(ConfigurationLoader.load(ConfigScope.MASTER, with(life, "1h")).explicit())
+        .containsEntry(life, "1h");
   }
 
   @Test

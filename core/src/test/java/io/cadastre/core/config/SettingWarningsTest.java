@@ -20,24 +20,17 @@ class SettingWarningsTest {
   }
 
   /**
-   * Covers {@code cadastre.master.backup.keep=604800}, or a list as the operators' group. There is
-   * no error. A warning in the log and in {@code /health} says how the value is interpreted.
+   * Covers the sync interval {@code 86400}, or a list as the operators' group. There is no error. A
+   * warning in the log and in {@code /health} says how the value is interpreted.
    */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       textBlock =
           """
-          cadastre.master.backup.keep               | 604800     | milliseconds (about 10 minutes)
-          cadastre.master.backup.keep               | 2592000    | milliseconds (about 43 minutes)
-          cadastre.master.backup.interval           | "3600"     | milliseconds (about 4 seconds)
-          cadastre.master.archive.interval          | 60         | such as 60s or 60ms
           cadastre.user.file.metadata.sync.interval | 86400      | such as 86400s or 86400ms
           cadastre.user.file.metadata.sync.interval | 604800     | such as 604800s or 604800ms
-          cadastre.master.call.timeout              | 3600       | such as 3600s or 3600ms
-          cadastre.master.backup.options            | hdfs.events.interval=30 | hdfs.events.interval: '30' has no unit
           cadastre.master.disk.free.min             | 10         | read as bytes
-          cadastre.master.backup.options            | s3.request.timeout=60 | s3.request.timeout: '60' has no unit
           cadastre.security.operators               | ops, sre   | one name, not as a list
           cadastre.security.superuser               | alice,bob  | one name, not as a list
           cadastre.security.supergroup              | a;b        | one name, not as a list
@@ -62,12 +55,7 @@ class SettingWarningsTest {
       delimiter = '|',
       textBlock =
           """
-          cadastre.master.backup.keep               | 604800000
-          cadastre.master.backup.keep               | 604800ms
-          cadastre.master.backup.keep               | 10m
           cadastre.master.archive.interval          | 0
-          cadastre.master.call.timeout              | 2000
-          cadastre.master.raft.election.timeout.min | 150
           cadastre.user.file.metadata.sync.interval | -1
           cadastre.user.file.metadata.sync.interval | 5000
           cadastre.master.backup.options            | fs.trash.interval=1440
@@ -88,12 +76,13 @@ class SettingWarningsTest {
         ConfigurationLoader.load(
             ConfigScope.MASTER,
             Map.of(
-                "cadastre.master.backup.keep", "604800",
+                "cadastre.user.file.metadata.sync.interval", "604800",
                 "cadastre.master.storage.dir", "%HOME%/x"));
-    assertThat(configuration.get(ConfigKeys.BACKUP_KEEP)).isEqualTo(Duration.ofMillis(604_800));
+    assertThat(configuration.get(ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL))
+        .isEqualTo(Duration.ofMillis(604_800));
     assertThat(configuration.get(ConfigKeys.MASTER_STORAGE_DIR))
         .isEqualTo(Path.of("%HOME%/x").toAbsolutePath());
     assertThat(configuration.warnings(ConfigScope.MASTER)).hasSize(2);
-    assertThat(configuration.warnings(ConfigScope.CLIENT)).isEmpty();
+    assertThat(configuration.warnings(ConfigScope.CLIENT)).hasSize(1);
   }
 }

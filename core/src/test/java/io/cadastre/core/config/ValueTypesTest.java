@@ -7,6 +7,7 @@ import io.cadastre.core.error.MetadataException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,7 +21,7 @@ class ValueTypesTest {
     "5m, 300000",
     "24h, 86400000",
     "7d, 604800000",
-    "1500, 1500",
+    "2w, 1209600000",
     "10 s, 10000",
     "0, 0",
     "-1, -1",
@@ -48,6 +49,7 @@ class ValueTypesTest {
         "s",
         "10 M",
         "10x",
+        "1500",
         "-2",
         "-1s",
         "1.5",
@@ -67,6 +69,32 @@ class ValueTypesTest {
   void notDurations(String text) {
     assertThatThrownBy(() -> DurationType.betweenOrNever("0", "3650d").parse(text))
         .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  /**
+   * Covers {@code cadastre.master.backup.keep=604800}, and {@code 6m}. The error gives the unit to
+   * write.
+   */
+  @ParameterizedTest
+  @CsvSource({
+    "cadastre.master.backup.keep, 604800, 604800s",
+    "cadastre.master.backup.keep, 6m, 6min",
+    "cadastre.master.ufs.changes.ttl, 1.5 m, 1.5min",
+    "cadastre.master.raft.election.timeout.min, 150, 150ms",
+    "cadastre.user.file.metadata.sync.schedule, 3600, 3600s",
+    "cadastre.master.backup.options, s3.request.timeout=60, 60s"
+  })
+  @Tag("bad-input:config.ambiguous.duration")
+  void anAmbiguousDurationIsRefusedWithTheUnitToWrite(String name, String text, String remedy) {
+    assertThatThrownBy(() -> ConfigKeys.byName(name).orElseThrow().parse(text, "site:3"))
+        .hasMessageStartingWith(name)
+        .hasMessageContaining(remedy);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10min, 10", "1h30m, 90", "2 weeks, 20160"})
+  void retentions(String text, long minutes) {
+    assertThat(ConfigKeys.BACKUP_KEEP.parse(text, "site:3")).hasMinutes(minutes);
   }
 
   @Test
@@ -159,7 +187,7 @@ class ValueTypesTest {
     "LOCAL, LOCAL, 0",
     "bounded=2s, BOUNDED, 2000",
     "BOUNDED = 1.5 min, BOUNDED, 90000",
-    "bounded=1, BOUNDED, 1",
+    "bounded=1ms, BOUNDED, 1",
     "bounded=1h, BOUNDED, 3600000",
   })
   void levelsOfReads(String text, MetadataReadLevel.Kind kind, long boundMillis) {
@@ -274,12 +302,11 @@ class ValueTypesTest {
 
   @Test
   void theErrorNamesKeyValueProblemExpectationAndPlace() {
-    assertThatThrownBy(() -> ConfigKeys.RAFT_ELECTION_TIMEOUT_MIN.parse("5 weeks", "f:3"))
+    assertThatThrownBy(() -> ConfigKeys.RAFT_ELECTION_TIMEOUT_MIN.parse("5 years", "f:3"))
         .isInstanceOf(MetadataException.class)
         .hasMessage(
-            "cadastre.master.raft.election.timeout.min: got '5 weeks' (unknown unit 'weeks');"
-                + " expected a duration from 50ms to 5m, such as 500ms, 10s, 5m, 24h or 7d (a bare"
-                + " number is milliseconds); f:3");
+            "cadastre.master.raft.election.timeout.min: got '5 years' (unknown unit 'years');"
+                + " expected a duration from 50ms to 5m, such as 500ms, 10s, 5m, 24h or 7d; f:3");
   }
 
   @Test

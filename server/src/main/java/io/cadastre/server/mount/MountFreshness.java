@@ -245,7 +245,7 @@ public final class MountFreshness {
   }
 
   private static <T> T parse(ConfigKey<T> key, PolicyTable.Effective policy) {
-    return key.parse(policy.value(), "policy " + policy.origin());
+    return key.parse(key.fromStored(policy.value()), "policy " + policy.origin());
   }
 
   private static MountPoint mountOf(AppliedView view, NamespacePath path) {

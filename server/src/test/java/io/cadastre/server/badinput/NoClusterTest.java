@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.cadastre.core.net.FreePorts;
 import io.cadastre.server.testing.TestMaster;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -12,7 +11,6 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,22 +39,6 @@ class NoClusterTest {
       master.start();
       said.get().succeeds();
     }
-  }
-
-  /**
-   * Covers {@code --timeout 5}, meant as seconds. The error says that the timeout was 5 ms, and
-   * suggests {@code 5s}. The exit code is 5.
-   */
-  @Test
-  @Tag("bad-input:cluster.timeout")
-  void fiveMillisecondsAreNotTakenForACluster() {
-    Shell shell = new Shell(directory, "127.0.0.1:" + FreePorts.find(1).get(0));
-    shell
-        .run("--timeout", "5", "fs", "ls", "/")
-        .refuses(5, "No answer within 5 ms (--timeout 5; write 5s for seconds)");
-    shell
-        .run("-D", "cadastre.user.call.timeout=5", "fs", "ls", "/")
-        .refuses(5, "No answer within 5 ms", "write 5s for seconds");
   }
 
   @Test

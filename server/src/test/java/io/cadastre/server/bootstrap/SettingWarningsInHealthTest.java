@@ -14,17 +14,17 @@ class SettingWarningsInHealthTest {
   void aMasterWithDoubtfulSettingsServesAndReportsThem(@TempDir Path directory) {
     try (TestMaster master =
         TestMaster.in(directory)
-            .with("cadastre.master.backup.keep", "604800")
+            .with("cadastre.user.file.metadata.sync.interval", "604800")
             .with("cadastre.security.operators", "ops, sre")
             .withHttp()) {
       assertThat(master.start().http("/health"))
-          .contains("cadastre.master.backup.keep: '604800' has no unit")
+          .contains("cadastre.user.file.metadata.sync.interval: '604800' has no unit")
           .contains("cadastre.security.operators: 'ops, sre' is read as one name")
           .contains("\"DOUBTFUL_SETTING\"");
       assertThat(master.client().admin().report(master.address()).getLinesList())
           .filteredOn(line -> line.getCode().equals("DOUBTFUL_SETTING"))
           .extracting(ReportLine::getValue)
-          .anyMatch(text -> text.startsWith("cadastre.master.backup.keep"))
+          .anyMatch(text -> text.startsWith("cadastre.user.file.metadata.sync.interval"))
           .noneMatch(text -> text.contains("fsync"));
       assertThat(master.http("/metrics"))
           .containsPattern("cadastre_health_warnings\\{code=\"DOUBTFUL_SETTING\"} [2-9]")

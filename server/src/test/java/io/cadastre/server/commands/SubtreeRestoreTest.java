@@ -30,6 +30,9 @@ import io.cadastre.core.inode.Acl;
 import io.cadastre.core.inode.InodeAcls;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
+import io.cadastre.journal.record.Records;
+import io.cadastre.journal.record.proto.PutPolicy;
+import io.cadastre.journal.record.proto.StoreOption;
 import io.cadastre.server.badinput.Said;
 import io.cadastre.server.badinput.Shell;
 import io.cadastre.server.testing.TestMaster;
@@ -153,6 +156,20 @@ class SubtreeRestoreTest {
     return EnumSet.range(StoreOperation.CREATE_DIRECTORY, StoreOperation.SET_ATTRIBUTES).stream()
         .mapToLong(store::requests)
         .sum();
+  }
+
+  @Test
+  void aScheduleThatAnEarlierReleaseHasStoredWithoutAUnitIsRestored() {
+    String schedule = "cadastre.user.file.metadata.sync.schedule";
+    admin.createDirectory("/t");
+    StoreOption bare = StoreOption.newBuilder().setName(schedule).setValue("60000").build();
+    master.journal(
+        List.of(Records.of(PutPolicy.newBuilder().setPath("/t").addProperties(bare).build())));
+    backUp();
+
+    restore("/t", "/copy").succeeds();
+
+    assertThat(admin.listPolicies("/copy").value().toString()).contains("60000ms");
   }
 
   @Test

@@ -103,7 +103,7 @@ class ApiTest {
             .POST(
                 HttpRequest.BodyPublishers.ofString(
                     "{\"path\":\"/data/below\",\"maxAge\":\"2592000\"}"));
-    assertThat(send(feed).body()).contains("\"notice\":\"maxAge: '2592000' has no unit");
+    assertThat(send(feed).body()).contains("INVALID_ARGUMENT", "maxAge", "needs a unit");
   }
 
   @Test

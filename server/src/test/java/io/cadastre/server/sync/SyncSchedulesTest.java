@@ -2,12 +2,16 @@ package io.cadastre.server.sync;
 
 import static io.cadastre.server.sync.SyncFixture.ALL;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.cadastre.client.ReadOptions;
 import io.cadastre.core.api.proto.LoadTask;
 import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.core.api.proto.SyncSchedule;
+import io.cadastre.journal.record.Records;
+import io.cadastre.journal.record.proto.PutPolicy;
+import io.cadastre.journal.record.proto.StoreOption;
 import io.cadastre.ufs.testing.Gate;
 import io.cadastre.ufs.testing.StoreOperation;
 import java.nio.file.Path;
@@ -60,6 +64,20 @@ class SyncSchedulesTest {
       await().until(() -> isKnown("/m/" + file));
     }
     sync.client.unsetPolicy("/m/b", List.of(KEY));
+  }
+
+  @Test
+  void aScheduleNeedsAUnitUnlessAnEarlierReleaseHasStoredIt() {
+    assertThatThrownBy(() -> sync.client.setPolicy("/m/a", Map.of(KEY, "1000")))
+        .hasMessageContaining("needs a unit");
+
+    StoreOption stored = StoreOption.newBuilder().setName(KEY).setValue("1000").build();
+    sync.master.journal(
+        List.of(Records.of(PutPolicy.newBuilder().setPath("/m/a").addProperties(stored).build())));
+
+    sync.store.write("a/new", 1);
+    await().until(() -> isKnown("/m/a/new"));
+    assertThat(schedules().get(0).getIntervalMillis()).isEqualTo(1_000);
   }
 
   @Test

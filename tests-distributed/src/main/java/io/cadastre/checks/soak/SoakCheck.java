@@ -123,13 +123,13 @@ public final class SoakCheck extends Proof {
     return Map.ofEntries(
         Map.entry("cadastre.master.ufs.plugins.dir", installation.resolve("lib/ufs").toString()),
         Map.entry("cadastre.master.operations.ttl", "2m"),
-        Map.entry("cadastre.master.ufs.changes.ttl", "5m"),
+        Map.entry("cadastre.master.ufs.changes.ttl", "5min"),
         Map.entry("cadastre.master.snapshot.interval", "30s"),
         Map.entry("cadastre.master.raft.segment.size", "1MB"),
         Map.entry("cadastre.master.store.max.wal", "1MB"),
         Map.entry("cadastre.master.backup.repository", backups.toString()),
         Map.entry("cadastre.master.backup.interval", Math.max(20, roundTime().toSeconds()) + "s"),
-        Map.entry("cadastre.master.backup.keep", "1m"));
+        Map.entry("cadastre.master.backup.keep", "1min"));
   }
 
   @Override

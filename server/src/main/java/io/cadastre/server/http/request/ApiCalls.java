@@ -112,7 +112,7 @@ public final class ApiCalls {
   }
 
   static int progressMillis(String text) {
-    return (int) Math.min(DurationType.read(text, PROGRESS).toMillis(), Integer.MAX_VALUE);
+    return (int) Math.min(DurationType.readOrMillis(text, PROGRESS).toMillis(), Integer.MAX_VALUE);
   }
 
   /** One call, from its first attempt to its response. Its state is confined to the event loop. */

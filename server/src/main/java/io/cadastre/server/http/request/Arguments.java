@@ -288,7 +288,7 @@ public final class Arguments {
     return Optional.of(
         text.equals("-1") || text.equals("never")
             ? NEVER
-            : DurationType.read(text, name).toMillis());
+            : DurationType.readOrMillis(text, name).toMillis());
   }
 
   /** The warning about a duration that is usually much longer than a timeout, if it has no unit. */

@@ -15,6 +15,7 @@ import io.cadastre.core.api.proto.ListFeeds;
 import io.cadastre.core.api.proto.ReadFeed;
 import io.cadastre.core.api.proto.RemoveFeed;
 import io.cadastre.core.config.ByteSizeType;
+import io.cadastre.core.config.DurationType;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.FeedJson;
 import io.cadastre.core.json.Json;
@@ -26,14 +27,10 @@ import io.cadastre.server.http.request.HttpStatus;
 import io.cadastre.server.http.request.ReadFields;
 import io.cadastre.server.http.request.Route;
 import io.cadastre.server.http.request.Schema;
-import java.time.Duration;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The routes for change feeds. */
 record FeedRoutes(ApiSources sources, ApiCalls calls) {
-  private static final Duration USUAL_MAX_AGE = Duration.ofDays(7);
   private static final long MAX_WAIT_MILLIS = 60_000;
 
   private static final Schema MOUNT =
@@ -252,7 +249,10 @@ record FeedRoutes(ApiSources sources, ApiCalls calls) {
   private static CallRequest.Builder creation(ApiExchange exchange) {
     Arguments arguments = exchange.arguments();
     CreateFeed.Builder create = CreateFeed.newBuilder().setPath(arguments.path("path").toString());
-    arguments.millis("maxAge").ifPresent(create::setMaxAgeMillis);
+    if (!arguments.text("maxAge").isEmpty()) {
+      create.setMaxAgeMillis(
+          DurationType.readRetention(arguments.text("maxAge"), "maxAge").toMillis());
+    }
     if (arguments.has("maxSize")) {
       create.setMaxBytes(ByteSizeType.read(arguments.text("maxSize"), "maxSize"));
     }
@@ -279,12 +279,6 @@ record FeedRoutes(ApiSources sources, ApiCalls calls) {
     return Json.object()
         .put("path", arguments.path("path"))
         .put("changed", done.getChanged())
-        .putIfPresent(
-            "notice",
-            Stream.concat(
-                    arguments.bareNumberWarning("maxAge", USUAL_MAX_AGE).stream(),
-                    Stream.of(done.getNotice()))
-                .filter(notice -> !notice.isEmpty())
-                .collect(Collectors.joining(". ")));
+        .putIfPresent("notice", done.getNotice());
   }
 }

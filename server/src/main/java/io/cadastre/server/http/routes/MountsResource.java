@@ -127,7 +127,7 @@ record MountsResource(ApiCalls calls) implements Route.Resource {
   }
 
   private static List<MountOption> options(Arguments arguments) {
-    BareNumbers.storeOptionWarnings(arguments.map("options")).forEach(arguments::warn);
+    BareNumbers.checkStoreOptions(arguments.map("options"));
     return arguments.map("options").entrySet().stream()
         .map(
             option -> MountOption.newBuilder().setName(option.getKey()).setValue(option.getValue()))

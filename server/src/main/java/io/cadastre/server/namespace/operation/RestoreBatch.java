@@ -279,7 +279,8 @@ final class RestoreBatch {
     for (PathPolicy policy : entry.getPoliciesList()) {
       NamespacePath at = NamespacePath.of(policy.getPath()).moved(NamespacePath.ROOT, path);
       if (view.policies().on(at).isEmpty()) {
-        Map<String, String> properties = SetPolicyOperation.checked(at, policy.getPropertiesList());
+        Map<String, String> properties =
+            SetPolicyOperation.restored(at, policy.getPropertiesList());
         records.add(Records.of(SetPolicyOperation.row(at, properties)));
       }
     }

@@ -45,7 +45,7 @@ public final class SetPolicyOperation implements Operation {
    *
    * @throws MetadataException INVALID_ARGUMENT
    */
-  static Map<String, String> checked(NamespacePath path, List<Property> given) {
+  private static Map<String, String> checked(NamespacePath path, List<Property> given) {
     Map<String, String> properties = new TreeMap<>();
     if (given.isEmpty()) {
       throw MetadataException.invalid("properties", "expected at least one KEY=VALUE");
@@ -57,6 +57,16 @@ public final class SetPolicyOperation implements Operation {
       properties.put(key.name(), key.plain(property.getValue()));
     }
     return properties;
+  }
+
+  /** Like {@link #checked}, for the properties in a backup of any release. */
+  static Map<String, String> restored(NamespacePath path, List<Property> stored) {
+    List<Property> current = new ArrayList<>();
+    for (Property property : stored) {
+      ConfigKey<?> key = ConfigKeys.require(property.getKey(), ConfigScope.POLICY);
+      current.add(property.toBuilder().setValue(key.fromStored(property.getValue())).build());
+    }
+    return checked(path, current);
   }
 
   @Override

@@ -54,7 +54,7 @@ record AzureOptions(
           PRICES,
           MountOption.AZURE_WEBHOOK_SECRET);
 
-  private static final DurationType TIMEOUTS = DurationType.between("10ms", "1h");
+  private static final DurationType TIMEOUTS = DurationType.between("10ms", "1h").orMillis();
   private static final int MAX_RETRIES = 20;
 
   /**

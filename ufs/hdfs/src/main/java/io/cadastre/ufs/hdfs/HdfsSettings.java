@@ -46,7 +46,7 @@ record HdfsSettings(
   /** The pause after a request that has returned the newest edits. */
   static final String EVENTS_INTERVAL = "hdfs.events.interval";
 
-  private static final DurationType INTERVALS = DurationType.between("10ms", "1h");
+  private static final DurationType INTERVALS = DurationType.between("10ms", "1h").orMillis();
 
   private static final Set<String> OWN =
       Set.of(CONF_DIR, USER, PRINCIPAL, KEYTAB, PROXY_USER, EVENTS, EVENTS_INTERVAL);

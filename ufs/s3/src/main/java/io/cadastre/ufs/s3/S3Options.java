@@ -126,7 +126,7 @@ public record S3Options(
   /** The suffixes of access points for FSx, Object Lambda and Outposts. */
   private static final Pattern FOREIGN_ALIAS = Pattern.compile(".*(-ext-s3alias|--ol-s3|--op-s3)");
 
-  private static final DurationType TIMEOUTS = DurationType.between("10ms", "1h");
+  private static final DurationType TIMEOUTS = DurationType.between("10ms", "1h").orMillis();
 
   /** AWS copies objects of up to 5 GiB by one request; a part has at least 5 MiB. */
   private static final ByteSizeType COPIES = ByteSizeType.between("5MB", "5GB");

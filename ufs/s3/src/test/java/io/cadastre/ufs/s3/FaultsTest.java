@@ -1,6 +1,7 @@
 package io.cadastre.ufs.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
@@ -24,6 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -357,6 +359,13 @@ class FaultsTest {
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes());
     assertThat(process.waitFor()).as(output).isZero();
+  }
+
+  @Test
+  void aTimeoutThatAMountHasStoredWithoutAUnitStillOpens() {
+    Map<String, String> options = new HashMap<>(S3Server.options(proxy.endpoint()));
+    options.put("s3.request.timeout", "30000");
+    assertThatCode(() -> S3Server.open("root", options).close()).doesNotThrowAnyException();
   }
 
   @Test

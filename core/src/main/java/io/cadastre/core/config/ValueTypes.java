@@ -203,21 +203,21 @@ final class ValueTypes {
   }
 
   /**
-   * One name. A list gets a warning and is not split: a name may contain a comma, as an LDAP
-   * distinguished name does, and splitting would grant rights that the setting has never granted.
+   * One name. A list is refused. An LDAP distinguished name has commas too, but = before them.
    *
    * @param remedy what to do instead of writing a list
    */
   static ValueType<String> oneName(String expected, String remedy) {
     return new SimpleType<>(
-        string(false, expected)::parse,
+        text -> {
+          if (text.matches("[^=]*[,;].*")) {
+            throw new IllegalArgumentException("this is a list; " + remedy);
+          }
+          return string(false, expected).parse(text);
+        },
         expected,
         "text",
-        "",
-        text ->
-            text.matches("[^=]*[,;].*")
-                ? Optional.of("'" + text + "' is read as one name, not as a list; " + remedy)
-                : Optional.empty());
+        "");
   }
 
   /** Texts separated by commas; may be none. */
@@ -232,13 +232,7 @@ final class ValueTypes {
 
   /** Users who get a right; may be none. */
   static ValueType<List<String>> userNames() {
-    return list(
-        new SimpleType<>(
-            text -> NameList.parse(text).names(),
-            "user names, separated by commas",
-            "list",
-            "",
-            text -> NameList.parse(text).warning()));
+    return list(new SimpleType<>(NameList::parse, "user names, separated by commas", "list", ""));
   }
 
   static ValueType<List<ImpersonationRule>> impersonationRules() {

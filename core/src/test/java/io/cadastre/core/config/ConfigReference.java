@@ -68,7 +68,7 @@ final class ConfigReference {
         `60`, causes a warning in the master's log and health, or on a command's standard error.
       - **Booleans**: `true` or `false`, `yes` or `no`, `on` or `off`, `1` or `0`.
       - **Comments, quotes and lists** follow the [rules for all text files](text-files.md). The superuser, the supergroup and the operators
-        are one name each: a list there is read as one name, with a warning.
+        are one name each: a list there is an error.
       - **Text and paths**: surrounding whitespace and quotes are removed. Write a backslash twice. `~`, variables such as `$HOME`, and
         URIs in place of paths are refused. If the whole value is in single quotes, `$` is literal.
       - **Placeholders in paths**, such as `%HOME%`, `~alice` or `{{ dir }}`, are not expanded and cause a warning. Commands refuse to

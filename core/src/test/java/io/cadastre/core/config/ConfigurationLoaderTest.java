@@ -219,15 +219,17 @@ class ConfigurationLoaderTest {
   }
 
   @Test
-  void aRemarkOrHalfANameDoesNotBecomeAnImpersonator() throws IOException {
-    for (String list :
-        List.of("trino ; hive was removed", "trino, Anna Schmidt", "trino // hive")) {
-      Configuration configuration = master("cadastre.security.impersonators=" + list);
-      assertThat(configuration.get(ConfigKeys.SECURITY_IMPERSONATORS)).containsExactly("trino");
-      assertThat(configuration.warnings(ConfigScope.MASTER))
-          .singleElement()
-          .asString()
-          .contains("ignored", file + ":1");
+  void anAmbiguousListOfUsersIsRefused() {
+    for (String line :
+        List.of(
+            "impersonators=trino ; hive was removed",
+            "impersonators=trino, Anna Schmidt",
+            "impersonators=trino // hive",
+            "operators=ops, sre",
+            "superuser=alice,bob",
+            "supergroup=a;b")) {
+      assertThatThrownBy(() -> master("cadastre.security." + line))
+          .hasMessageContainingAll(line.substring(0, line.indexOf('=')), file + ":1");
     }
   }
 

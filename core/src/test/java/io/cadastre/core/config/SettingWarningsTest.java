@@ -20,8 +20,8 @@ class SettingWarningsTest {
   }
 
   /**
-   * Covers the sync interval {@code 86400}, or a list as the operators' group. There is no error. A
-   * warning in the log and in {@code /health} says how the value is interpreted.
+   * Covers the sync interval {@code 86400}. There is no error. A warning in the log and in {@code
+   * /health} says how the value is interpreted.
    */
   @ParameterizedTest
   @CsvSource(
@@ -31,9 +31,6 @@ class SettingWarningsTest {
           cadastre.user.file.metadata.sync.interval | 86400      | such as 86400s or 86400ms
           cadastre.user.file.metadata.sync.interval | 604800     | such as 604800s or 604800ms
           cadastre.master.disk.free.min             | 10         | read as bytes
-          cadastre.security.operators               | ops, sre   | one name, not as a list
-          cadastre.security.superuser               | alice,bob  | one name, not as a list
-          cadastre.security.supergroup              | a;b        | one name, not as a list
           cadastre.master.storage.dir               | %HOME%/x   | %HOME%' is not expanded
           cadastre.master.storage.dir               | ~alice/x   | ~alice' is not expanded
           cadastre.master.storage.dir               | /srv/%USERNAME% | %USERNAME%' is not expanded

@@ -41,19 +41,22 @@ final class GroupFile {
   private String previous;
 
   /**
-   * @param doubts one for each ambiguous line
+   * @param doubts one for each ambiguous line, which has no members
    */
   private record Contents(Map<String, List<String>> byUser, List<String> doubts) {}
 
   /**
-   * @throws MetadataException INVALID_ARGUMENT if the file cannot be loaded
+   * @throws MetadataException INVALID_ARGUMENT if the file cannot be loaded, or is ambiguous
    */
   GroupFile(Path file) {
     this.file = file;
     try {
       loaded = FileText.read(file, MAX_BYTES);
       previous = loaded;
-      use(parse(loaded));
+      contents = parse(loaded);
+      if (ambiguity().isPresent()) {
+        throw new IOException(ambiguity().get());
+      }
     } catch (IOException e) {
       throw MetadataException.invalid(ConfigKeys.SECURITY_GROUPS_FILE.name(), describe(e));
     }
@@ -68,7 +71,10 @@ final class GroupFile {
     return rejection;
   }
 
-  /** The lines in use that are ambiguous, and how they were read. */
+  /**
+   * The lines that a reload has found ambiguous. They grant nothing: the previous file could still
+   * have a member whom the edit was meant to remove.
+   */
   Optional<String> ambiguity() {
     List<String> doubts = contents.doubts();
     if (doubts.isEmpty()) {
@@ -84,11 +90,6 @@ final class GroupFile {
                 : ""));
   }
 
-  private void use(Contents parsed) {
-    contents = parsed;
-    ambiguity().ifPresent(doubt -> LOG.warn("The group file is ambiguous: {}", doubt));
-  }
-
   /** Loads a new text when it is read for the second time, so not while an editor writes it. */
   void reload() {
     try {
@@ -96,7 +97,9 @@ final class GroupFile {
       if (text.equals(loaded)) {
         rejection = Optional.empty();
       } else if (text.equals(previous)) {
-        use(parse(text));
+        contents = parse(text);
+        ambiguity()
+            .ifPresent(doubt -> LOG.warn("Ignoring ambiguous lines of the group file: {}", doubt));
         loaded = text;
         rejection = Optional.empty();
         LOG.info("Reloaded the group file {}", file);
@@ -137,11 +140,13 @@ final class GroupFile {
             place
                 + "expected no wildcard, continued line or unclosed quote; put a name with * or \\ in double quotes");
       }
-      NameList users = NameList.parse(sides.get(1));
-      users.warning().ifPresent(warning -> doubts.add(place + warning));
-      users
-          .names()
-          .forEach(user -> byUser.computeIfAbsent(user, unused -> new ArrayList<>()).add(group));
+      try {
+        for (String user : NameList.parse(sides.get(1))) {
+          byUser.computeIfAbsent(user, unused -> new ArrayList<>()).add(group);
+        }
+      } catch (IllegalArgumentException e) {
+        doubts.add(place + e.getMessage());
+      }
     }
     byUser.replaceAll((user, groups) -> List.copyOf(new LinkedHashSet<>(groups)));
     return new Contents(byUser, doubts);

@@ -122,7 +122,12 @@ public final class GroupMapping implements AutoCloseable {
                       + reason)
           .map(WarningCode.GROUP_FILE_REJECTED::warning)
           .ifPresent(warnings::add);
-      file.ambiguity().map(WarningCode.GROUP_FILE_AMBIGUOUS::warning).ifPresent(warnings::add);
+      file.ambiguity()
+          .map(
+              lines ->
+                  "This master ignores ambiguous lines, and would not start with them: " + lines)
+          .map(WarningCode.GROUP_FILE_AMBIGUOUS::warning)
+          .ifPresent(warnings::add);
     }
     if (host != null) {
       host.failure()

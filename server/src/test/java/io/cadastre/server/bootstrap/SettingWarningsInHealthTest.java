@@ -15,11 +15,11 @@ class SettingWarningsInHealthTest {
     try (TestMaster master =
         TestMaster.in(directory)
             .with("cadastre.user.file.metadata.sync.interval", "604800")
-            .with("cadastre.security.operators", "ops, sre")
+            .with("cadastre.master.disk.free.min", "10")
             .withHttp()) {
       assertThat(master.start().http("/health"))
           .contains("cadastre.user.file.metadata.sync.interval: '604800' has no unit")
-          .contains("cadastre.security.operators: 'ops, sre' is read as one name")
+          .contains("cadastre.master.disk.free.min: '10' has no unit")
           .contains("\"DOUBTFUL_SETTING\"");
       assertThat(master.client().admin().report(master.address()).getLinesList())
           .filteredOn(line -> line.getCode().equals("DOUBTFUL_SETTING"))

@@ -26,7 +26,7 @@ class GroupFileTest {
   @ValueSource(strings = {"UTF-8", "UTF-16LE"})
   void readsTheFileAsEditorsSaveIt(String charset) throws IOException {
     String text =
-        "\uFEFF# Teams\r\n\r\n  domain users=alice bob,\r\nempty =\r\n"
+        "\uFEFF# Teams\r\n\r\n  domain users=alice, bob,\r\nempty =\r\n"
             + "etl = system:serviceaccount:etl:spark; alice # not carol\r\netl = alice";
     GroupFile file =
         new GroupFile(
@@ -60,9 +60,33 @@ class GroupFileTest {
         .hasMessageNotContaining("bob");
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          alice, bob,                    | alice/bob
+          alice; bob;                    | alice/bob
+          alice # and bob                | alice
+          o'brien, a#1                   | o'brien/a#1
+          "Anna Schmidt", 'bob'          | Anna Schmidt/bob
+          \u201cAnna Schmidt\u201d       | Anna Schmidt
+          "CORP\\bob", "a, b #1"         | CORP\\bob/a, b #1
+          "alice, bob",                  | alice, bob
+          """)
+  void exactlyTheNamesOfAListBecomeMembers(String list, String members) throws IOException {
+    GroupFile file = new GroupFile(write("; staff = bob\npayroll = " + list));
+
+    List<String> expected = List.of(members.split("/"));
+    assertThat(expected).allMatch(user -> file.groupsOf(user).equals(List.of("payroll")));
+    assertThat(List.of("alice", "bob", "Anna", "Schmidt", "and"))
+        .allMatch(user -> expected.contains(user) || file.groupsOf(user).isEmpty());
+  }
+
   /**
-   * Covers an ambiguous list in the group file. A warning gives the file, the line number and the
-   * remedy. Only the unambiguous names are members.
+   * Covers an ambiguous list in the group file. The error gives the file, the line number and the
+   * remedy. A master does not start; on a running master, the line grants nothing.
    */
   @ParameterizedTest
   @CsvSource(
@@ -70,56 +94,32 @@ class GroupFileTest {
       quoteCharacter = '`',
       textBlock =
           """
-          alice, bob,                    | alice/bob          |
-          alice; bob;                    | alice/bob          |
-          alice # and bob                | alice              |
-          o'brien, a#1                   | o'brien/a#1        |
-          "Anna Schmidt", 'bob'          | Anna Schmidt/bob   |
-          \u201cAnna Schmidt\u201d       | Anna Schmidt       |
-          "CORP\\bob", "a, b #1"         | CORP\\bob/a, b #1  |
-          "alice, bob"                   | alice, bob         | one name
-          alice bob                      | alice/bob          | separate name
-          alice ; bob                    | alice/bob          | read as names
-          alice, Anna Schmidt, bob       | alice/bob          | are ignored
-          Anna Schmidt                   |                    | are ignored
-          alice ; bob has left           | alice              | comment
-          alice; has left, bob           | alice              | comment
-          alice ;bob                     | alice              | comment
-          alice, a#1 ; bob               | alice/a#1          | comment
-          alice // bob                   | alice              | comment
-          alice (not bob, Anna)          | alice              | comment
-          alice - bob has left           | alice              | comment
-          alice, 'Anna, bob              | alice              | not closed
+          "alice, bob"                   | the whole list
+          alice bob                      | one name or several
+          alice, Anna Schmidt, bob       | one name or several
+          alice; has left, bob           | one name or several
+          alice - bob has left           | one name or several
+          alice (not bob, Anna)          | one name or several
+          alice, (bob)                   | comment
+          alice ; bob                    | comment
+          alice ;bob                     | comment
+          alice // bob                   | comment
+          alice, 'Anna, bob              | not closed
           """)
   @Tag("bad-input:security.groups.ambiguous")
-  void onlyUnambiguousNamesBecomeMembers(String list, String members, String warning)
+  void anAmbiguousListIsAnErrorAndKeepsNoRemovedMember(String list, String problem)
       throws IOException {
-    Path path = write("; staff = bob\npayroll = " + list);
-    GroupFile file = new GroupFile(path);
+    GroupFile running = new GroupFile(write("payroll = alice, bob"));
+    Path path = write("staff = alice\npayroll = " + list);
 
-    List<String> expected = members == null ? List.of() : List.of(members.split("/"));
-    assertThat(expected).allMatch(user -> file.groupsOf(user).equals(List.of("payroll")));
-    assertThat(List.of("alice", "bob", "Anna", "Schmidt", "has", "left", "and"))
-        .allMatch(user -> expected.contains(user) || file.groupsOf(user).isEmpty());
-    if (warning == null) {
-      assertThat(file.ambiguity()).isEmpty();
-    } else {
-      assertThat(file.ambiguity().orElseThrow())
-          .contains(path + ": line 2: ", warning)
-          .doesNotContain("alice");
-    }
-  }
-
-  @Test
-  void anAmbiguousLineDoesNotKeepARemovedMember() throws IOException {
-    GroupFile file = new GroupFile(write("payroll = alice, bob"));
-
-    write("payroll = alice ; bob has left");
-    file.reload();
-    file.reload();
-
-    assertThat(file.groupsOf("alice")).containsExactly("payroll");
-    assertThat(file.groupsOf("bob")).isEmpty();
+    assertThatThrownBy(() -> new GroupFile(path))
+        .hasMessageContainingAll(path + ": line 2: ", problem)
+        .hasMessageNotContaining("alice");
+    running.reload();
+    running.reload();
+    assertThat(running.groupsOf("alice")).containsExactly("staff");
+    assertThat(running.groupsOf("bob")).isEmpty();
+    assertThat(running.ambiguity().orElseThrow()).contains(path + ": line 2: ", problem);
   }
 
   @Test

@@ -122,6 +122,13 @@ class ApiTest {
     }
   }
 
+  /** Each read of an exact mount may renew them. */
+  private static List<String> withoutSyncTimes(List<String> lines) {
+    return lines.stream()
+        .map(line -> line.replaceAll("\"(synced|childrenSynced)(Millis)?\":[^,]*,", ""))
+        .toList();
+  }
+
   @Test
   void aListingIsWhatTheCommandShows() throws Exception {
     for (String query : List.of("/data", "/data&recursive", "/data/a", "/", "/w/d")) {
@@ -132,7 +139,8 @@ class ApiTest {
           query.equals(path)
               ? shell.run("--json", "fs", "ls", path).succeeds().out()
               : shell.run("--json", "fs", "ls", "-R", path).succeeds().out();
-      assertThat(List.of(lines).subList(0, lines.length - 1)).isEqualTo(listed.lines().toList());
+      assertThat(withoutSyncTimes(List.of(lines).subList(0, lines.length - 1)))
+          .isEqualTo(withoutSyncTimes(listed.lines().toList()));
       assertThat(object(lines[lines.length - 1]))
           .containsEntry("end", true)
           .containsEntry("entries", (long) lines.length - 1)

@@ -118,7 +118,8 @@ def test_repeated_statuses_take_one_call(fs: CadastreFileSystem, bucket: Place, 
 
 def test_a_read_checks_the_permissions_again(fs: CadastreFileSystem, bucket: Place, options: dict[str, Any]) -> None:
     fill(fs, bucket, "d/a")
-    bob = CadastreFileSystem(**options | {"user": "bob"}, skip_instance_cache=True)
+    as_bob: dict[str, Any] = options | {"user": "bob"}
+    bob = CadastreFileSystem(**as_bob, skip_instance_cache=True)
     [path] = bob.find(bucket.path)
     assert bob.size(path) == 3
     with pytest.MonkeyPatch.context() as elsewhere:  # Another process would not tell this one.

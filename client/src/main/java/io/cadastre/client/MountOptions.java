@@ -15,7 +15,8 @@ import java.util.OptionalInt;
  * @param shared whether the store path may overlap with that of another mount
  * @param owner the owner of the mount point; only for a store without owners, such as a bucket
  * @param group the group of the mount point; only for a store without owners
- * @param mode the permission bits of the mount point; only for a store without owners
+ * @param mode the permission bits of the mount point, by default 0700; only for a store without
+ *     owners
  */
 public record MountOptions(
     boolean writable,

@@ -74,7 +74,7 @@ public final class MountCommand extends ClusterCommand {
       paramLabel = "OCTAL",
       converter = Converters.Octal.class,
       description =
-          "For a store without owners: the mode of the mount point, such as 750. The entries"
+          "For a store without owners: the mode of the mount point, by default 700. The entries"
               + " below it inherit owner, group and mode.")
   private Integer mode;
 
@@ -173,7 +173,8 @@ public final class MountCommand extends ClusterCommand {
     }
     String listers = mount(client).getAccess();
     if (!listers.isEmpty() && !json()) {
-      output().note(output().name(listers));
+      output()
+          .note(output().name(mode == null ? listers + " " + MountText.sharing(path) : listers));
     }
     interval.apply(client, path);
     String freshness = MountText.freshness(client, path);

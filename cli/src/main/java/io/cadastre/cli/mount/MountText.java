@@ -8,6 +8,7 @@ import io.cadastre.core.api.proto.MountEntry;
 import io.cadastre.core.api.proto.MountOption;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.core.shell.ShellWords;
 import java.time.Duration;
 
 /** The lines that the commands for mounts print. */
@@ -34,6 +35,13 @@ final class MountText {
       line.append(" ").append(ListingFormat.field(mount.getCondition()));
     }
     return line.toString();
+  }
+
+  /** How to open a mount that only its owner can list. */
+  static String sharing(NamespacePath path) {
+    return "To share it with its group, run `cadastre fs chmod -R g+rX "
+        + ShellWords.quote(path.toString())
+        + "`; for all users, use a+rX.";
   }
 
   /**

@@ -148,7 +148,7 @@ class SubtreeRestoreTest {
   }
 
   private void mountAndLoad(String path) {
-    admin.mount(path, store.uri(), WRITABLE);
+    admin.mount(path, store.uri(), store.ownership() ? WRITABLE : WRITABLE.withMode(0755));
     admin.loadMetadata(path, LoadOptions.DEFAULT.withRecursive(true), progress -> {});
   }
 

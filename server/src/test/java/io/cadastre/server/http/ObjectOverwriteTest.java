@@ -34,7 +34,7 @@ class ObjectOverwriteTest {
     client = master.client();
     api = new TestingApi(master);
     MountOptions writable = MountOptions.DEFAULT.withWritable(true);
-    client.mount("/b", BUCKET.uri(), writable);
+    client.mount("/b", BUCKET.uri(), writable.withMode(0755));
     client.mount("/view", BUCKET.uri(), MountOptions.DEFAULT.withShared(true));
     client.mount("/disk", DISK.uri(), writable);
   }

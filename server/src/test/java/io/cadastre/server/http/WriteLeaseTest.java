@@ -54,7 +54,7 @@ class WriteLeaseTest {
 
   private void start() {
     client = master.start().client();
-    client.mount("/b", bucket.uri(), MountOptions.DEFAULT.withWritable(true));
+    client.mount("/b", bucket.uri(), MountOptions.DEFAULT.withWritable(true).withMode(0755));
     client.mount("/view", bucket.uri(), MountOptions.DEFAULT.withShared(true));
     assertThat(bytes("/")).isEqualTo(2);
   }

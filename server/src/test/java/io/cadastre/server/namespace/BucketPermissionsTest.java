@@ -45,6 +45,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(300)
 class BucketPermissionsTest {
   private static final ReadOptions SYNCED = ReadOptions.DEFAULT.withSyncIntervalMillis(0);
+  private static final MountOptions OPEN = MountOptions.DEFAULT.withMode(0755);
   private static final AttributeChanges TEAM =
       AttributeChanges.NONE.owner("etl").group("sales").mode(02770);
 
@@ -118,6 +119,24 @@ class BucketPermissionsTest {
   }
 
   @Test
+  void aMountWithoutAModeIsPrivateUntilThePrintedCommandSharesIt() {
+    store.write("table/f", 1);
+    String said = shell.run("fs", "mount", "--group=sales", top, store.uri()).succeeds().err();
+    list(admin, top + "/table");
+    store.write("later/f", 1);
+
+    assertThat(said).contains("mode 0700", "`cadastre fs chmod -R g+rX " + top + "`");
+    assertRefused(() -> list(as("bob", "sales"), top), ErrorCode.PERMISSION_DENIED);
+
+    shell.run("fs", "chmod", "-R", "g+rX", top).succeeds();
+
+    list(as("bob", "sales"), top + "/later");
+    assertThat(Stream.of("/table/f", "/later/f").map(this::ownership))
+        .containsOnly("admin:sales 640");
+    assertRefused(() -> list(as("eve"), top), ErrorCode.PERMISSION_DENIED);
+  }
+
+  @Test
   void aMountIsClosedFromTheStart() {
     store.write("table/f", 1);
     String said =
@@ -155,14 +174,14 @@ class BucketPermissionsTest {
   void aClosedDirectoryAboveTheMountIsMentioned() {
     admin.createDirectory(top, DirectoryOptions.DEFAULT.withMode(0750));
 
-    assertThat(admin.mount(top + "/m", store.uri(), MountOptions.DEFAULT).value().getAccess())
+    assertThat(admin.mount(top + "/m", store.uri(), OPEN).value().getAccess())
         .endsWith("all users, if they can enter " + top + ".");
     admin.unmount(top + "/m");
   }
 
   @Test
   void chmodAndChownWorkOnAReadOnlyMountAndSurviveSyncs() {
-    mountAndLoad(MountOptions.DEFAULT);
+    mountAndLoad(OPEN);
 
     shell.run("fs", "chown", "-R", "etl:sales", top + "/table").succeeds();
     as("etl").setAttributes(top + "/table/day=1/f", AttributeChanges.NONE.mode(0600));
@@ -193,7 +212,7 @@ class BucketPermissionsTest {
   void whatASyncFindsInheritsFromItsDirectory(Sync sync) {
     store.setFlat(sync == Sync.FLAT);
     mountAndLoad(
-        MountOptions.DEFAULT.withProperties(
+        OPEN.withProperties(
             sync == Sync.EVENT ? Map.of(MemoryUnderFileSystemFactory.EVENTS, "true") : Map.of()));
     admin.setAttributes(top + "/table", TEAM);
     List<String> added = List.of("table/day=2/hour=0/f", "table/summary", "zone/g");

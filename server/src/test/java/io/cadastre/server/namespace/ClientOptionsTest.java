@@ -37,7 +37,7 @@ class ClientOptionsTest {
   static void start(@TempDir Path directory) {
     master = TestMaster.in(directory).withInMemoryJournal().start();
     client = master.client();
-    client.mount("/b", BUCKET.uri(), MountOptions.DEFAULT.withWritable(true));
+    client.mount("/b", BUCKET.uri(), MountOptions.DEFAULT.withWritable(true).withMode(0755));
   }
 
   @AfterAll

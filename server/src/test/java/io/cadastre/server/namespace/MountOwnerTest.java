@@ -77,7 +77,7 @@ class MountOwnerTest {
   }
 
   @Test
-  void theDirectoryThatWasThereKeepsItsOwnerModeAndTimes() {
+  void theDirectoryThatWasThereKeepsItsOwnerAndTimesButNotItsMode() {
     admin.createDirectory("/own");
     admin.setAttributes(
         "/own",
@@ -88,11 +88,10 @@ class MountOwnerTest {
 
     FileStatus mounted = status("/own");
     assertThat(owner(mounted)).isEqualTo("alice:staff");
-    assertThat(mounted.getMode()).isEqualTo(02750);
+    assertThat(mounted.getMode()).isEqualTo(0700);
     assertThat(mounted.getMtimeMillis()).isEqualTo(86_400_000);
     assertThat(mounted.getCreatedMillis()).isEqualTo(created);
     assertThat(owners("/own")).isEqualTo(Map.of("f", "alice:staff", "d", "alice:staff"));
-    // Who could write there before still can.
     admin.withCaller(new CallerIdentity("alice", List.of())).createDirectory("/own/after");
   }
 

@@ -94,7 +94,7 @@ class RevokedAncestorTest {
     MemoryStore bucket = MemoryStore.named(name).setOwnership(false);
     try {
       bucket.write("key", 1);
-      users.admin.mount("/m/org/bucket", bucket.uri(), MountOptions.DEFAULT);
+      users.admin.mount("/m/org/bucket", bucket.uri(), MountOptions.DEFAULT.withMode(0755));
 
       for (String directory : List.of("", "org")) {
         String path = directory.isEmpty() ? "/m" : "/m/org";

@@ -61,9 +61,10 @@ final class TwoUsers implements AutoCloseable {
     skipped.advance(time);
   }
 
-  /** Mounts the store at `/m`. */
+  /** Mounts the store at `/m`, where all users can list it. */
   void mount() {
-    admin.mount("/m", store.uri(), MountOptions.DEFAULT.withWritable(true));
+    MountOptions writable = MountOptions.DEFAULT.withWritable(true);
+    admin.mount("/m", store.uri(), store.ownership() ? writable : writable.withMode(0755));
   }
 
   void load() {

@@ -133,7 +133,9 @@ final class HttpExamples {
       master
           .client()
           .mount(
-              "/b", "s3://bucket", MountOptions.DEFAULT.withWritable(true).withProperties(options));
+              "/b",
+              "s3://bucket",
+              MountOptions.DEFAULT.withWritable(true).withMode(0755).withProperties(options));
       String paths = "{'paths':['/b/f','/b/g']}";
       post("/v1/batch/create", paths);
       bucket.write("f", new byte[1]);

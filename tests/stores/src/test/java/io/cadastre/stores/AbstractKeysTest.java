@@ -67,7 +67,11 @@ abstract class AbstractKeysTest extends AbstractMountedBucketTest {
     client.mount(
         path,
         "s3://bucket/root",
-        MountOptions.DEFAULT.withWritable(true).withShared(true).withProperties(options));
+        MountOptions.DEFAULT
+            .withWritable(true)
+            .withMode(0755)
+            .withShared(true)
+            .withProperties(options));
     return keysOf(client, path);
   }
 

@@ -51,6 +51,7 @@ abstract class AbstractMountedBucketTest {
               "true",
               "s3.conditions",
               "on"));
+  MountOptions access = MountOptions.DEFAULT.withMode(0755);
   TestMaster master;
   MetadataClient client;
 
@@ -80,9 +81,7 @@ abstract class AbstractMountedBucketTest {
 
   void mount(String path) {
     client.mount(
-        path,
-        "s3://bucket/",
-        MountOptions.DEFAULT.withWritable(true).withShared(true).withProperties(options));
+        path, "s3://bucket/", access.withWritable(true).withShared(true).withProperties(options));
     client.loadMetadata(path, LoadOptions.DEFAULT.withRecursive(true), progress -> {});
   }
 

@@ -59,9 +59,8 @@ abstract class AbstractReplaceByHadoopTest {
       java.nio.file.Path directory, String uri, Map<String, String> options, String bareUri)
       throws Exception {
     master = TestMaster.in(directory).withHttp().start();
-    master
-        .client()
-        .mount("/m", uri, MountOptions.DEFAULT.withWritable(true).withProperties(options));
+    MountOptions mount = MountOptions.DEFAULT.withWritable(true).withProperties(options);
+    master.client().mount("/m", uri, uri.startsWith("s3:") ? mount.withMode(0755) : mount);
     configuration.set("fs.cadastre.masters", master.httpAddress().toString());
     configuration.set("fs.cadastre.commit.wait", "5m");
     configuration.set("fs.AbstractFileSystem.cadastre.impl", "io.cadastre.hadoop.CadastreFs");

@@ -54,7 +54,8 @@ class AzureClientsTest {
   static void start() throws IOException {
     container = new RecordedContainer(directory.resolve("azurite"));
     master = TestMaster.in(directory.resolve("master")).withInMemoryJournal().withHttp().start();
-    MountOptions options = MountOptions.DEFAULT.withProperties(container.mountOptions());
+    MountOptions options =
+        MountOptions.DEFAULT.withMode(0755).withProperties(container.mountOptions());
     master.client().mount("/azure", container.uri(), options);
     String local = "file://" + Files.createDirectory(directory.resolve("local"));
     master.client().mount("/local", local, MountOptions.DEFAULT.withWritable(true));

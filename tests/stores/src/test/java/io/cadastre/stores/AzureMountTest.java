@@ -172,7 +172,7 @@ class AzureMountTest {
   }
 
   @Test
-  void aHierarchicalAccountNeedsTheOptionAnOwnerAndAModeAndIsCalledUntested() throws IOException {
+  void aHierarchicalAccountNeedsTheOptionAndIsCalledUntested() throws IOException {
     MountOptions flat = options();
     client.mount("/upgraded", BlobServer.uri(blobs.newContainer(), ""), flat);
     blobs.hierarchical = true;
@@ -180,14 +180,9 @@ class AzureMountTest {
     MountOptions stated = options();
     assertThatThrownBy(() -> client.mount("/m", uri, flat))
         .hasMessageContaining("azure.hierarchical=true");
-    for (MountOptions incomplete :
-        List.of(stated, stated.withOwner("etl"), stated.withMode(0750))) {
-      assertThatThrownBy(() -> client.mount("/m", uri, incomplete))
-          .hasMessageContaining("explicit owner and mode");
-    }
     assertThatThrownBy(
             () -> client.updateMount("/upgraded", MountChanges.NONE.withSet(stated.properties())))
-        .hasMessageContaining("explicit owner and mode");
+        .hasMessageContaining("mount it again");
 
     assertThat(client.mount("/m", uri, stated.withOwner("etl").withMode(0750)).value().getNotice())
         .contains("untested");

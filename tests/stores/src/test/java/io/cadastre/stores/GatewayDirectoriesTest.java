@@ -113,7 +113,8 @@ class GatewayDirectoriesTest {
     TREE.write(ROOT + "x/a", "second/name/f");
     server.between((request, plain) -> TREE.serve(request));
     nameProduct("other");
-    MountOptions options = MountOptions.DEFAULT.withWritable(true).withProperties(store.options());
+    MountOptions options =
+        MountOptions.DEFAULT.withWritable(true).withMode(0755).withProperties(store.options());
     lake.master.client().mount("/second", "s3://" + lake.bucket + "/second", options);
     try (var gateway = lake.startGateway(Map.of());
         var s3 =

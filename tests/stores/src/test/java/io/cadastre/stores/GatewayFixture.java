@@ -74,7 +74,10 @@ final class GatewayFixture implements AutoCloseable {
             .start();
     master
         .client()
-        .mount("/m", store.uri(), MountOptions.DEFAULT.withWritable(true).withProperties(options));
+        .mount(
+            "/m",
+            store.uri(),
+            MountOptions.DEFAULT.withWritable(true).withMode(0755).withProperties(options));
     Path keys = Files.createTempFile(directory, "keys", "");
     Files.write(
         keys,

@@ -31,7 +31,9 @@ class GatewayRegionAndAclTest {
       lake.master
           .client()
           .mount(
-              "/m", store.uri(), MountOptions.DEFAULT.withWritable(true).withProperties(options));
+              "/m",
+              store.uri(),
+              MountOptions.DEFAULT.withWritable(true).withMode(0755).withProperties(options));
       memory.between(
           (request, bucket) ->
               request.isFromMaster()

@@ -490,7 +490,7 @@ class GatewayTest {
         .mount(
             "/second",
             "s3://bucket/second",
-            MountOptions.DEFAULT.withProperties(store.options(proxy.endpoint())));
+            MountOptions.DEFAULT.withMode(0755).withProperties(store.options(proxy.endpoint())));
     assertRefused("NoSuchKey", read);
     assertRefused("AccessDenied", lake.signed("PUT", "/bucket/second/k", "not writable"));
     lake.master.client().unmount("/second");

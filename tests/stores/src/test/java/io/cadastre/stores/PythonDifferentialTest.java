@@ -78,6 +78,7 @@ class PythonDifferentialTest {
         TestMaster.in(directory.resolve("master")).withInMemoryJournal().withHttp().start()) {
       MountOptions shared =
           MountOptions.DEFAULT.withWritable(true).withShared(true).withProperties(options);
+      shared = uri.startsWith("s3:") ? shared.withMode(0755) : shared;
       master.client().mount("/first", uri, shared);
       master.client().mount("/second", uri, shared);
       Path disk = Files.createDirectory(directory.resolve("disk"));

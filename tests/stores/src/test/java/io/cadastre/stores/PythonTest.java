@@ -44,11 +44,13 @@ class PythonTest {
     MountOptions writable = MountOptions.DEFAULT.withWritable(true);
     Path store = Files.createDirectory(directory.resolve("store"));
     master.client().mount("/local", "file://" + store, writable);
-    master.client().mount("/bucket", bucket.uri(), writable.withProperties(bucket.options()));
+    master
+        .client()
+        .mount("/bucket", bucket.uri(), writable.withMode(0755).withProperties(bucket.options()));
     memory = new MemoryS3(new MemoryBucket());
     memory.bucket.write("root/start", new byte[0]);
     MountOptions inMemory =
-        writable.withShared(true).withProperties(bucket.options(memory.endpoint()));
+        writable.withMode(0755).withShared(true).withProperties(bucket.options(memory.endpoint()));
     master.client().mount("/memory", "s3://memory/root", inMemory);
     master.client().mount("/memory-again", "s3a://memory/root", inMemory);
     master.client().mount("/memory-alias", "s3://alias/root", inMemory);

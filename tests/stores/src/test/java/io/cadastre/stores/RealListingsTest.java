@@ -210,7 +210,9 @@ class RealListingsTest {
   private void checkCluster(Map<String, String> options) {
     mount = "/" + bucket;
     client.mount(
-        mount, "s3://" + bucket, MountOptions.DEFAULT.withWritable(true).withProperties(options));
+        mount,
+        "s3://" + bucket,
+        MountOptions.DEFAULT.withWritable(true).withMode(0755).withProperties(options));
     checkGateway("", "", true);
     checkGateway(position(), "", true);
     checkReadAhead();

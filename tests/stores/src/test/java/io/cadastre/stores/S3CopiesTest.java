@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.cadastre.client.AttributeChanges;
 import io.cadastre.client.DeleteOptions;
+import io.cadastre.client.MountOptions;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.ufs.s3.BucketMode;
 import io.cadastre.ufs.s3.BucketOperation;
@@ -28,6 +29,7 @@ class S3CopiesTest extends AbstractMountedBucketTest {
   @Test
   void aRenameWithoutStepsInvalidatesItsCopies() {
     master.withFormatLevel(4);
+    access = MountOptions.DEFAULT;
     bucket.faults().enable(BucketMode.NEW_ETAGS);
     start("attempt/a");
 

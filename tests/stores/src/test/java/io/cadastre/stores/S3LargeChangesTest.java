@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.cadastre.client.Answer;
+import io.cadastre.client.AttributeChanges;
 import io.cadastre.client.CallerIdentity;
 import io.cadastre.client.DeleteOptions;
 import io.cadastre.client.LoadOptions;
@@ -265,6 +266,7 @@ class S3LargeChangesTest {
   @Test
   void aCancellationFreesThePathsOfAStoreThatIsDown() {
     start(OBJECTS);
+    client.setAttributes("/m", AttributeChanges.NONE.mode(0755));
     outageFrom(copyOf("0050"));
     CompletableFuture<Answer<Done>> rename = rename();
     awaitLengthyOutage();

@@ -97,7 +97,7 @@ class S3ReplaceByHadoopTest extends AbstractReplaceByHadoopTest {
           .mount(
               "/counted",
               "s3://" + S3Server.BUCKET + "/counted",
-              MountOptions.DEFAULT.withWritable(true).withProperties(options));
+              MountOptions.DEFAULT.withWritable(true).withMode(0755).withProperties(options));
       for (String directory : List.of("/counted/plain", "/counted/t/_delta_log")) {
         Path missing = new Path(directory, "missing");
         files.mkdirs(missing.getParent());
@@ -204,7 +204,8 @@ class S3ReplaceByHadoopTest extends AbstractReplaceByHadoopTest {
   @Test
   void aBucketUrlReachesOnlyItsOwnBucketAndKeys(@TempDir java.nio.file.Path disk) throws Exception {
     String url = "s3://" + S3Server.BUCKET;
-    MountOptions options = MountOptions.DEFAULT.withWritable(true).withProperties(bucket.options());
+    MountOptions options =
+        MountOptions.DEFAULT.withWritable(true).withMode(0755).withProperties(bucket.options());
     master.client().mount("/own", url + "/own", options);
     write(new Path("/own/f"), 8);
     Configuration aliased = new Configuration(configuration);

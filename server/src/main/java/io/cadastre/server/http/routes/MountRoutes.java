@@ -80,7 +80,7 @@ final class MountRoutes {
                 optional(
                     "mode",
                     Field.Type.MODE,
-                    "For a store without owners: the mode of the mount point, such as `\"0750\"`.")),
+                    "For a store without owners: the mode of the mount point, by default `\"0700\"`.")),
             new ChangeResource(calls, MountsResource::mount, MountsResource::mounted))
         .returns(MountSchemas.MOUNTED)
         .example(

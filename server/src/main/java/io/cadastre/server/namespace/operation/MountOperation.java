@@ -156,7 +156,6 @@ public final class MountOperation implements Operation {
                   + ". Upgrade all masters, and leave cadastre.master.journal.format.raise on");
         }
         store.checkMount(request.getWritable(), deadline);
-        MountOwnership.requireChoice(request, store);
         stores.checkEvents(location.uri(), options, deadline);
         String identity = store.rootIdentity(deadline);
         StoreLookup root = store.status("", deadline);

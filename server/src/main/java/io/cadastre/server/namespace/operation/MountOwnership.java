@@ -79,16 +79,6 @@ final class MountOwnership {
     }
   }
 
-  /** The default would show every name to all users, whatever the store's own ACLs say. */
-  static void requireChoice(Mount request, UnderFileSystem store) {
-    if (store.hasUnmirroredPermissions() && !(request.hasOwner() && request.hasMode())) {
-      throw new MetadataException(
-          ErrorCode.INVALID_ARGUMENT,
-          "This store has ACLs that Cadastre does not mirror, so its mount needs an explicit owner and mode,"
-              + " such as --owner etl --mode 750");
-    }
-  }
-
   /** The options of a new mount, which inherits unless an option says otherwise. */
   static List<MountOption> withDefault(List<MountOption> options) {
     List<MountOption> all = new ArrayList<>(options);

@@ -13,9 +13,12 @@ import io.cadastre.ufs.spi.UfsStatus;
 /**
  * Builds the directory that represents a store's root. Attributes that the store lacks come from
  * the request, or from the directory that was at the path, or else are those of a directory that
- * the caller creates. Stateless.
+ * the caller creates. Only the request can open the mode to other users. Stateless.
  */
 final class MountPointInode {
+  /** The masters' credentials can list a bucket that its policy closes to everybody else. */
+  private static final int PRIVATE_MODE = 0700;
+
   private MountPointInode() {}
 
   /** Returns the directory's row, with a new inode id. */
@@ -42,8 +45,8 @@ final class MountPointInode {
     if (request.hasGroup()) {
       body.setGroup(request.getGroup());
     }
-    if (request.hasMode()) {
-      body.setMode(request.getMode());
+    if (!holds.ownership()) {
+      body.setMode(request.hasMode() ? request.getMode() : PRIVATE_MODE);
     }
     return InodeRow.encode(merged.mtimeMillis(), context.nowMillis(), body.build());
   }

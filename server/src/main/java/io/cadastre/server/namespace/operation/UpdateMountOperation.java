@@ -261,7 +261,7 @@ public final class UpdateMountOperation implements Operation {
           throw new MetadataException(
               ErrorCode.INVALID_ARGUMENT,
               "The mount was not changed: with these options, the store has ACLs that Cadastre does not mirror."
-                  + " Unmount it, and mount it again with an explicit owner and mode");
+                  + " Unmount it, and mount it again");
         }
         // A restored mount has no kind yet, and an option may give a store real directories.
         row.setObjectStore(StoreKinds.declaresObjectStore(stores, row.getStoreUri(), store));

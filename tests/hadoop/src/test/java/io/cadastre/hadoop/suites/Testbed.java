@@ -75,7 +75,7 @@ final class Testbed implements AutoCloseable {
     if (store == Store.BUCKET) {
       Map<String, String> options =
           Map.of("s3.endpoint", mountedBucket.endpoint().toString(), "s3.anonymous", "true");
-      master.client().mount("/m", "s3://mounted/", writable.withProperties(options));
+      master.client().mount("/m", "s3://mounted/", writable.withMode(0755).withProperties(options));
       master.client().setAttributes("/m", AttributeChanges.NONE.owner(user.getUserName()));
     } else {
       Path disk = Files.createDirectory(directory.resolve("mounted"));

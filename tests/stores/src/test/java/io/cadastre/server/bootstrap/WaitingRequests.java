@@ -74,7 +74,7 @@ final class WaitingRequests implements AutoCloseable {
         .mount(
             MOUNT,
             "s3://" + S3Server.BUCKET,
-            MountOptions.DEFAULT.withWritable(true).withProperties(options));
+            MountOptions.DEFAULT.withWritable(true).withMode(0755).withProperties(options));
     await().until(() -> deliver(notification(1)) == 200);
     post("/v1/mkdir", "Cadastre-User: admin", "{\"path\":\"" + MOUNT + "/" + HELD + "\"}");
     await().until(held::isDone);

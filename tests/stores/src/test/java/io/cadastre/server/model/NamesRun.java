@@ -160,7 +160,9 @@ final class NamesRun implements Run {
     options.put("permissions.inherit", dice.oneOf("true", "false"));
     world.history.note(setup + ", inherits: " + options.get("permissions.inherit"));
     world.client.mount(
-        MOUNT, "s3://simulated/", MountOptions.DEFAULT.withWritable(true).withProperties(options));
+        MOUNT,
+        "s3://simulated/",
+        MountOptions.DEFAULT.withWritable(true).withMode(0755).withProperties(options));
   }
 
   /** Starts a directory that nobody has loaded. */

@@ -99,7 +99,7 @@ final class PartsRun implements Run {
     world.client.mount(
         MOUNT,
         "s3://simulated/" + prefix,
-        MountOptions.DEFAULT.withWritable(true).withProperties(options));
+        MountOptions.DEFAULT.withWritable(true).withMode(0755).withProperties(options));
   }
 
   @Override

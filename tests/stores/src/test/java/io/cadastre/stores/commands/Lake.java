@@ -53,7 +53,7 @@ final class Lake {
   void mount(String interval) {
     String uri = inBucket ? "s3://bucket/" + prefix : "file://" + root.resolve(STORE);
     MountOptions options =
-        (inBucket ? testbed.bucketOptions() : MountOptions.DEFAULT)
+        (inBucket ? testbed.bucketOptions().withMode(0755) : MountOptions.DEFAULT)
             .withWritable(true)
             .withShared(true);
     testbed.client.mount(mount, uri, options);

@@ -46,12 +46,11 @@ public final class Lake implements AutoCloseable {
   public Lake(java.nio.file.Path directory) {
     master = TestMaster.in(directory).withInMemoryJournal().withHttp().start();
     client().createDirectory("/.commits", DirectoryOptions.DEFAULT.withMode(01777));
-    client().createDirectory("/m", DirectoryOptions.DEFAULT.withMode(0777));
     client()
         .mount(
             "/m",
             "s3://bucket/",
-            MountOptions.DEFAULT.withWritable(true).withProperties(options()));
+            MountOptions.DEFAULT.withWritable(true).withMode(0777).withProperties(options()));
     Map.of(
             "fs.s3a.endpoint", s3.endpoint().toString(),
             "fs.s3a.endpoint.region", "us-east-1",

@@ -125,7 +125,7 @@ final class Testbed implements AutoCloseable {
     client.mount(
         path,
         "s3://" + BUCKET + "/" + prefix,
-        MountOptions.DEFAULT.withWritable(true).withProperties(options));
+        MountOptions.DEFAULT.withWritable(true).withMode(0755).withProperties(options));
   }
 
   private static boolean isPage(Request request) {

@@ -108,7 +108,8 @@ final class Testbed implements AutoCloseable {
 
   private Client mount(URI root, MountOptions options) {
     String path = "/mount-" + ++mounts;
-    admin.mount(path, root.toString(), options.withWritable(true));
+    MountOptions open = root.getScheme().startsWith("s3") ? options.withMode(0755) : options;
+    admin.mount(path, root.toString(), open.withWritable(true));
     return client(cadastreFiles, cadastreContext, path);
   }
 

@@ -428,8 +428,8 @@ public interface UnderFileSystem extends AutoCloseable {
   }
 
   /**
-   * Whether the store restricts single entries by permissions that its statuses do not show. The
-   * user who mounts it must then choose the mount's owner and mode. No I/O.
+   * Whether the store restricts single entries by permissions that its statuses do not show. No
+   * I/O.
    */
   default boolean hasUnmirroredPermissions() {
     return false;

@@ -163,7 +163,7 @@ public final class MemoryStore {
     return directories;
   }
 
-  synchronized boolean ownership() {
+  public synchronized boolean ownership() {
     return ownership;
   }
 

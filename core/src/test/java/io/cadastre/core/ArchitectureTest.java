@@ -81,7 +81,8 @@ class ArchitectureTest {
   static final ArchRule SHELL = onlyImports("io.cadastre.core.shell", "io.cadastre.core.json");
 
   @ArchTest
-  static final ArchRule USER = onlyImports("io.cadastre.core.user", "io.cadastre.core.thread");
+  static final ArchRule USER =
+      onlyImports("io.cadastre.core.user", "io.cadastre.core.file", "io.cadastre.core.thread");
 
   @ArchTest static final ArchRule VERSION = onlyImports("io.cadastre.core.version");
 

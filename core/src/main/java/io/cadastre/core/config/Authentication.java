@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /** A way to say who calls. */
 public enum Authentication {
-  /** By name, which is believed: for ports that nobody else reaches. */
+  /** By name, which is trusted if it comes from root or from the master's own user. */
   SIMPLE,
   /** By a certificate of the cluster's CA. */
   CERTIFICATE,

@@ -17,15 +17,16 @@ public interface SecurityKeys {
       key("cadastre.security.insecure.network", ValueTypes.bool())
           .defaultValue("false")
           .doc(
-              "Allows listening on an address other than loopback without authentication. The"
-                  + " master then reports a warning at each start and in /health.");
+              "Without authentication, serves everyone who reaches the ports, and allows listening on"
+                  + " an address other than loopback. The master then reports a warning at each start and in /health.");
 
   ConfigKey<Set<Authentication>> SECURITY_AUTHENTICATION =
       key("cadastre.security.authentication", ValueTypes.someOf(Authentication.class))
           .defaultValue("simple")
           .doc(
               "The accepted authentication methods, separated by commas. simple: the master"
-                  + " trusts the user name that the caller sends. certificate: mTLS with a certificate"
+                  + " serves only root and its own user, and trusts the user name that they send."
+                  + " certificate: mTLS with a certificate"
                   + " from the cluster's CA, in which CN is the user and each O is a group. token: a"
                   + " token from `cadastre security token`. oidc: a token from"
                   + " cadastre.security.oidc.issuer.");

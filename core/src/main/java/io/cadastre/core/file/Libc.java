@@ -41,6 +41,10 @@ public final class Libc {
   private static final int STATX_BYTES = 256;
   private static final int O_PATH_CLOEXEC = 010000000 | 02000000;
 
+  private static final int AF_NETLINK = 16;
+  private static final int SOCK_DGRAM_CLOEXEC = 2 | 02000000;
+  private static final int MSG_DONTWAIT = 0x40;
+
   /** Holds a POSIX ACL of 31 entries. JNA copies the buffer in each call. */
   private static final int USUAL_ATTRIBUTE_BYTES = 256;
 
@@ -92,6 +96,12 @@ public final class Libc {
     static native int openat(int directory, byte[] path, int flags);
 
     static native int close(int descriptor);
+
+    static native int socket(int family, int type, int protocol);
+
+    static native long send(int descriptor, byte[] message, long size, int flags);
+
+    static native long recv(int descriptor, byte[] message, long size, int flags);
 
     static native int unshare(int flags);
 
@@ -224,6 +234,28 @@ public final class Libc {
    */
   public static OptionalInt setThreadUmask(int umask) {
     return Calls.unshare(CLONE_FS) == 0 ? OptionalInt.of(Calls.umask(umask)) : OptionalInt.empty();
+  }
+
+  /**
+   * Sends a request that the kernel answers immediately; see netlink(7). Never blocks.
+   *
+   * @return the start of the response, padded with zeros
+   */
+  public static byte[] netlink(int protocol, byte[] request, int responseBytes) throws IOException {
+    int socket = Calls.socket(AF_NETLINK, SOCK_DGRAM_CLOEXEC, protocol);
+    if (socket < 0) {
+      throw new IOException("netlink: " + Calls.strerror(Native.getLastError()));
+    }
+    try {
+      byte[] response = new byte[responseBytes];
+      if (Calls.send(socket, request, request.length, 0) < 0
+          || Calls.recv(socket, response, responseBytes, MSG_DONTWAIT) < 0) {
+        throw new IOException("netlink: " + Calls.strerror(Native.getLastError()));
+      }
+      return response;
+    } finally {
+      Calls.close(socket);
+    }
   }
 
   public static Optional<String> userName(int uid) throws IOException {

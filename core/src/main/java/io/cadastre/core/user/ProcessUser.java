@@ -18,7 +18,8 @@ public final class ProcessUser {
     return name.equals(UNNAMED) ? id() : name;
   }
 
-  private static String id() {
+  /** The numeric id; not a number on another system than Linux. */
+  static String id() {
     try {
       return Files.readAllLines(Path.of("/proc/self/status"), StandardCharsets.ISO_8859_1).stream()
           .filter(line -> line.startsWith("Uid:"))

@@ -216,7 +216,10 @@ public final class RaftJournal implements JournalMember {
   private Parameters parameters() {
     Parameters parameters = new Parameters();
     CadastreRpcType.wire(parameters, lease, news, peers);
-    GrpcConfigKeys.Server.setServicesCustomizer(parameters, unreachable);
+    GrpcConfigKeys.Server.setServicesCustomizer(
+        parameters,
+        (builder, types) ->
+            unreachable.customize(TrustedConnections.require(settings.trusted(), builder), types));
     settings.tls().ifPresent(tls -> MemberTls.wire(parameters, tls, this::memberHosts));
     return parameters;
   }

@@ -2,6 +2,7 @@ package io.cadastre.journal.raft;
 
 import io.cadastre.core.config.ClusterMember;
 import io.cadastre.core.tls.ReloadingTls;
+import io.cadastre.core.user.TrustedUsers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -28,6 +29,7 @@ import java.util.Optional;
  * @param lease false only in tests: reads are then not linearizable
  * @param commitCap false only in tests: followers may then show what this leader does not show yet
  * @param tls between the members; empty: in clear
+ * @param trusted who may call the Raft port
  */
 public record RaftSettings(
     String groupId,
@@ -47,7 +49,8 @@ public record RaftSettings(
     boolean fsync,
     boolean lease,
     boolean commitCap,
-    Optional<ReloadingTls> tls) {
+    Optional<ReloadingTls> tls,
+    TrustedUsers trusted) {
   /** How long after its start a master assumes that a member it cannot reach is starting too. */
   public static final Duration START_GRACE = Duration.ofMinutes(2);
 
@@ -87,7 +90,8 @@ public record RaftSettings(
         fsync,
         lease,
         commitCap,
-        Optional.empty());
+        Optional.empty(),
+        TrustedUsers.ALL);
   }
 
   /** Whether this node joined a running cluster: then Raft tells it who the members are. */

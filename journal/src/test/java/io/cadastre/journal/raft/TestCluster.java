@@ -183,7 +183,8 @@ final class TestCluster implements AutoCloseable {
                 s.fsync(),
                 s.lease(),
                 s.commitCap(),
-                s.tls())));
+                s.tls(),
+                s.trusted())));
     return member;
   }
 

@@ -5,6 +5,7 @@ import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.tls.ReloadingTls;
+import io.cadastre.core.user.TrustedUsers;
 import io.cadastre.journal.raft.FatalHandler;
 import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.journal.raft.RaftSettings;
@@ -23,6 +24,7 @@ record JournalParts(JournalMember journal, MasterRole role, DirectoryCache cache
       ClusterMembers members,
       StorageParts storage,
       Optional<ReloadingTls> tls,
+      TrustedUsers trusted,
       Metrics metrics,
       FatalHandler fatal,
       Failpoints failpoints,
@@ -38,6 +40,7 @@ record JournalParts(JournalMember journal, MasterRole role, DirectoryCache cache
                     members,
                     storage.directory().raft(),
                     tls,
+                    trusted,
                     !failpoints.skips(Failpoints.Point.COMMIT_CAP)),
                 storage.store(),
                 MasterMetrics.apply(metrics),
@@ -69,6 +72,7 @@ record JournalParts(JournalMember journal, MasterRole role, DirectoryCache cache
       ClusterMembers members,
       Path raftDirectory,
       Optional<ReloadingTls> tls,
+      TrustedUsers trusted,
       boolean commitCap) {
     return new RaftSettings(
         identity.groupId().toString(),
@@ -88,6 +92,8 @@ record JournalParts(JournalMember journal, MasterRole role, DirectoryCache cache
         !configuration.get(ConfigKeys.RAFT_UNSAFE_NO_FSYNC),
         configuration.get(ConfigKeys.RAFT_LEASE),
         commitCap,
-        tls);
+        tls,
+        // With TLS, the port requires a member's certificate.
+        tls.isPresent() ? TrustedUsers.ALL : trusted);
   }
 }

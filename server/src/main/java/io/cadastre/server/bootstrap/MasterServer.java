@@ -16,6 +16,7 @@ import io.cadastre.core.time.TimeSource;
 import io.cadastre.core.tls.ReloadingTls;
 import io.cadastre.core.tls.TlsFiles;
 import io.cadastre.core.token.TokenTable;
+import io.cadastre.core.user.TrustedUsers;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.TokenRows;
 import io.cadastre.journal.raft.FatalHandler;
@@ -100,6 +101,7 @@ public final class MasterServer implements AutoCloseable {
       new UnreadBytes(MemoryBudget.ofProcess().bytes(MemoryBound.UNREAD_RESPONSES));
   private final BackPressure backPressure = new BackPressure(TimeSource.system(), metrics);
   private final Optional<ReloadingTls> tls;
+  private final TrustedUsers trusted;
   private final Optional<IssuedTokens> issued;
   private final ExpiringTokens expiring = new ExpiringTokens(this::tokens, TimeSource.system());
   private final GroupMapping groups;
@@ -189,6 +191,7 @@ public final class MasterServer implements AutoCloseable {
     ClusterMembers members = configuration.get(ConfigKeys.CLUSTER_MEMBERS);
     ClusterMember self = self(name, members);
     tls = TlsFiles.of(configuration).map(ReloadingTls::ofServer);
+    trusted = Authenticator.trustedUsers(configuration);
     dialer = new Dialer(tls);
     try {
       groups = opened.add(new GroupMapping(configuration, name));
@@ -197,7 +200,8 @@ public final class MasterServer implements AutoCloseable {
       issued = IssuedTokens.of(configuration, name).map(opened::add);
       disk = disk(configuration, diskSpace);
       JournalParts following =
-          JournalParts.of(configuration, members, storage, tls, metrics, fatal, failpoints, parts);
+          JournalParts.of(
+              configuration, members, storage, tls, trusted, metrics, fatal, failpoints, parts);
       journal = opened.add(following.journal());
       role = following.role();
       peers = new TopLinks(storage.groupId(), journal::membership, dialer);
@@ -484,6 +488,7 @@ public final class MasterServer implements AutoCloseable {
     Authenticator authenticator =
         new Authenticator(
             configuration.get(ConfigKeys.SECURITY_AUTHENTICATION),
+            trusted,
             issued,
             hosts::all,
             this::tokens,

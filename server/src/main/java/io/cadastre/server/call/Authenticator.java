@@ -2,6 +2,8 @@ package io.cadastre.server.call;
 
 import io.cadastre.core.api.ErrorInfos;
 import io.cadastre.core.config.Authentication;
+import io.cadastre.core.config.ConfigKeys;
+import io.cadastre.core.config.Configuration;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.tls.CertificateHosts;
@@ -9,6 +11,10 @@ import io.cadastre.core.tls.CertificateUser;
 import io.cadastre.core.token.AccessToken;
 import io.cadastre.core.token.KnownToken;
 import io.cadastre.core.token.TokenTable;
+import io.cadastre.core.user.TrustedUsers;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Collection;
@@ -32,6 +38,7 @@ public final class Authenticator {
       Pattern.compile("(?:Basic|Digest|Negotiate|NTLM) ", Pattern.CASE_INSENSITIVE);
 
   private final Set<Authentication> authentication;
+  private final TrustedUsers trusted;
   private final Supplier<? extends Collection<String>> masterHosts;
   private final Supplier<TokenTable> tokens;
   private final IssuedTokens issued;
@@ -45,11 +52,13 @@ public final class Authenticator {
    */
   public Authenticator(
       Set<Authentication> authentication,
+      TrustedUsers trusted,
       Optional<IssuedTokens> issued,
       Supplier<? extends Collection<String>> masterHosts,
       Supplier<TokenTable> tokens,
       Consumer<KnownToken> used) {
     this.used = used;
+    this.trusted = trusted;
     this.authentication = authentication;
     this.issued = issued.orElse(null);
     this.masterHosts = masterHosts;
@@ -57,32 +66,62 @@ public final class Authenticator {
   }
 
   /**
-   * Who makes a request.
+   * Who may name a user under SIMPLE authentication.
    *
-   * @param address host and port of the other end
-   * @param session of its connection; null if that is in clear
-   * @param authorization the header of this name, {@code Bearer cad_...}; null if there is none
-   * @throws MetadataException UNAUTHENTICATED if it shows a token that does not count; UNAVAILABLE
-   *     if it is one of an issuer whose keys have yet to come
+   * @throws MetadataException INVALID_ARGUMENT if this system cannot tell its users apart
    */
-  public Principal principal(String address, SSLSession session, String authorization) {
-    return principal(connected(address, session), authorization);
+  public static TrustedUsers trustedUsers(Configuration configuration) {
+    if (configuration.get(ConfigKeys.SECURITY_INSECURE_NETWORK)
+        || !configuration.get(ConfigKeys.SECURITY_AUTHENTICATION).contains(Authentication.SIMPLE)) {
+      return TrustedUsers.ALL;
+    }
+    try {
+      return TrustedUsers.ownUserAndRoot()
+          .orElseThrow(() -> new IOException("it has neither sock_diag nor /proc/net/tcp"));
+    } catch (IOException e) {
+      throw MetadataException.invalid(
+          ConfigKeys.SECURITY_AUTHENTICATION.name(),
+          "simple needs to know who has opened a connection, which this system does not tell ("
+              + e.getMessage()
+              + "); use certificate, as `cadastre local start --secure` does, or set "
+              + ConfigKeys.SECURITY_INSECURE_NETWORK
+              + "=true to give every user of this machine full access");
+    }
   }
 
-  /** As above, of a connection that was looked at before. */
+  /** The sender of a connection that has just opened, before any credentials. */
+  public Principal accepted(SocketAddress client, SocketAddress server) {
+    String address =
+        client instanceof InetSocketAddress inet
+            ? inet.getAddress().getHostAddress() + ":" + inet.getPort()
+            : String.valueOf(client);
+    return new Principal(address, null, trusted.distrust(client, server));
+  }
+
+  /**
+   * The sender of a request.
+   *
+   * @param connected from {@link #connected}
+   * @param authorization the header of this name, {@code Bearer cad_...}; null if there is none
+   * @throws MetadataException UNAUTHENTICATED if the token is not valid; UNAVAILABLE if its
+   *     issuer's keys have not arrived yet
+   */
   public Principal principal(Principal connected, String authorization) {
     if (authorization == null || PROXY_SCHEME.matcher(authorization).lookingAt()) {
       return connected;
     }
     KnownToken token = token(authorization);
-    return new Principal(
-        connected.address(),
+    return connected.with(
         new Principal.Proof(token.user(), token.groups(), Principal.Kind.USER, token));
   }
 
-  /** Who is at the other end of a connection, as far as that alone shows it. */
-  public Principal connected(String address, SSLSession session) {
-    return new Principal(address, session == null ? null : proof(session));
+  /**
+   * The sender with the certificate of its connection.
+   *
+   * @param session null without TLS
+   */
+  public Principal connected(Principal accepted, SSLSession session) {
+    return accepted.with(session == null ? null : proof(session));
   }
 
   /**

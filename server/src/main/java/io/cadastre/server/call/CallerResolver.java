@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 
 /**
  * Determines the user that a call runs as, and whether that user is authorized. With SIMPLE
- * authentication, a caller without credentials is trusted.
+ * authentication, a caller without credentials is trusted if its connection is.
  */
 public final class CallerResolver {
   private static final int MAX_NAME = 255;
@@ -235,7 +235,8 @@ public final class CallerResolver {
 
   /** Whether the peer has authenticated, or does not have to. */
   public boolean isAuthenticated(Principal principal) {
-    return authentication.contains(Authentication.SIMPLE) || hasValidProof(principal);
+    return (authentication.contains(Authentication.SIMPLE) && principal.distrust().isEmpty())
+        || hasValidProof(principal);
   }
 
   /** Whether this master accepts tokens that the cluster has created. */
@@ -249,9 +250,22 @@ public final class CallerResolver {
     if (!isAuthenticated(principal)) {
       throw new MetadataException(
           ErrorCode.UNAUTHENTICATED,
-          "The caller must authenticate " + String.join(", or ", ways()) + adviceForEngines());
+          principal.distrust().map(this::refusalOfLocalUser).orElseGet(this::demand));
     }
     return hasValidProof(principal) ? principal.proof() : null;
+  }
+
+  private String demand() {
+    return "The caller must authenticate " + String.join(", or ", ways()) + adviceForEngines();
+  }
+
+  private String refusalOfLocalUser(String distrust) {
+    return "Without credentials, the cluster serves only root and the user who started it, but "
+        + distrust
+        + ". "
+        + (ways().isEmpty()
+            ? "Call as that user, or set up authentication, as `cadastre local start --secure` does"
+            : demand());
   }
 
   private boolean hasValidProof(Principal principal) {

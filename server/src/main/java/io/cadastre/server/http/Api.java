@@ -21,6 +21,7 @@ import io.cadastre.server.http.request.Workers;
 import io.cadastre.server.http.routes.ApiSources;
 import io.cadastre.server.http.transport.Exchange;
 import io.cadastre.server.http.transport.Limits;
+import io.cadastre.server.http.transport.Peer;
 import io.cadastre.server.http.transport.Request;
 import java.util.List;
 import java.util.Locale;
@@ -54,6 +55,11 @@ final class Api {
 
   static boolean serves(String path) {
     return path.startsWith(PREFIX) || path.startsWith(WebhookResource.PREFIX);
+  }
+
+  /** Must be called when the connection opens. */
+  Sender sender(Peer peer) {
+    return new Sender(peer, sources.calls().authenticator());
   }
 
   void handle(Exchange exchange, Sender sender) {
@@ -114,18 +120,17 @@ final class Api {
   /** The sender of a request that failed early. Invalid credentials are not verified twice. */
   private Principal identify(ApiExchange call, Sender sender, ErrorCode code) {
     if (code == ErrorCode.UNAUTHENTICATED) {
-      return Principal.unproven(sender.address());
+      return sender.unproven();
     }
     try {
       return principal(call, sender);
     } catch (MetadataException e) {
-      return Principal.unproven(sender.address());
+      return sender.unproven();
     }
   }
 
   private Principal principal(ApiExchange call, Sender sender) {
-    return sender.principal(
-        sources.calls().authenticator(), call.http().request().header("Authorization"));
+    return sender.principal(call.http().request().header("Authorization"));
   }
 
   private void afterCatchingUp(ApiExchange call, Runnable next) {

@@ -133,7 +133,7 @@ public final class HttpEndpoint implements AutoCloseable {
     private final Sender sender;
 
     Dispatcher(Peer peer) {
-      sender = new Sender(peer);
+      sender = api == null ? null : api.sender(peer);
     }
 
     @Override

@@ -17,19 +17,26 @@ final class Sender {
   private static final long REUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Peer peer;
-  private final String address;
+  private final Authenticator authenticator;
+  private final Principal accepted;
   private Principal principal;
   private byte[] credentials;
   private long authenticatedNanos;
 
-  Sender(Peer peer) {
+  Sender(Peer peer, Authenticator authenticator) {
     this.peer = peer;
-    this.address = peer.remote().getAddress().getHostAddress() + ":" + peer.remote().getPort();
+    this.authenticator = authenticator;
+    this.accepted = authenticator.accepted(peer.remote(), peer.local());
   }
 
   /** Its host and port. */
   String address() {
-    return address;
+    return accepted.address();
+  }
+
+  /** The sender without its credentials. */
+  Principal unproven() {
+    return accepted;
   }
 
   /** Whether it has connected to a loopback address. */
@@ -41,22 +48,24 @@ final class Sender {
    * @param authorization the header of this name; null if there is none
    * @throws MetadataException as {@link Authenticator#principal(Principal, String)} does
    */
-  Principal principal(Authenticator authenticator, String authorization) {
+  Principal principal(String authorization) {
     long now = System.nanoTime();
     byte[] sent = authorization == null ? null : authorization.getBytes(StandardCharsets.UTF_8);
     // In constant time: a proxy may send the requests of several users over one connection.
     if (principal == null
         || now - authenticatedNanos > REUSE_NANOS
         || !MessageDigest.isEqual(sent, credentials)
-        || !isStillValid(authenticator)) {
-      principal = authenticator.principal(address, peer.tlsSession().get(), authorization);
+        || !isStillValid()) {
+      principal =
+          authenticator.principal(
+              authenticator.connected(accepted, peer.tlsSession().get()), authorization);
       credentials = sent;
       authenticatedNanos = now;
     }
     return principal;
   }
 
-  private boolean isStillValid(Authenticator authenticator) {
+  private boolean isStillValid() {
     try {
       authenticator.check(principal);
       return true;

@@ -20,8 +20,6 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerTransportFilter;
 import io.grpc.StatusRuntimeException;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.util.function.Consumer;
 
 /**
@@ -64,15 +62,14 @@ final class AuthInterceptor extends ServerTransportFilter implements ServerInter
 
   @Override
   public Attributes transportReady(Attributes attributes) {
-    SocketAddress remote = attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
-    String address =
-        remote instanceof InetSocketAddress inet
-            ? inet.getAddress().getHostAddress() + ":" + inet.getPort()
-            : String.valueOf(remote);
+    Principal accepted =
+        authenticator.accepted(
+            attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
+            attributes.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR));
     return attributes.toBuilder()
         .set(
             PRINCIPAL,
-            authenticator.connected(address, attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION)))
+            authenticator.connected(accepted, attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION)))
         .build();
   }
 
@@ -84,7 +81,7 @@ final class AuthInterceptor extends ServerTransportFilter implements ServerInter
     Principal known = connection.get(PRINCIPAL);
     return known.proof() == null || known.proof().kind() == Principal.Kind.USER
         ? known
-        : authenticator.connected(known.address(), connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
+        : authenticator.connected(known, connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
   }
 
   /** A method that anybody may call ignores an invalid token. */

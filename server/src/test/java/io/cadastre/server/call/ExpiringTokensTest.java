@@ -9,6 +9,7 @@ import io.cadastre.core.testing.ManualTimeSource;
 import io.cadastre.core.token.AccessToken;
 import io.cadastre.core.token.KnownToken;
 import io.cadastre.core.token.TokenTable;
+import io.cadastre.core.user.TrustedUsers;
 import io.cadastre.server.quorum.WarningCode;
 import io.cadastre.server.testing.Series;
 import java.time.Duration;
@@ -27,7 +28,12 @@ class ExpiringTokensTest {
       new CredentialExpiryMonitor(Optional.empty(), Optional.empty(), expiring, metrics);
   private final Authenticator authenticator =
       new Authenticator(
-          Set.of(Authentication.TOKEN), Optional.empty(), Set::of, () -> table, expiring::used);
+          Set.of(Authentication.TOKEN),
+          TrustedUsers.ALL,
+          Optional.empty(),
+          Set::of,
+          () -> table,
+          expiring::used);
 
   private KnownToken create(String digest, Duration lifetime) {
     long now = time.wallMillis();
@@ -40,7 +46,8 @@ class ExpiringTokensTest {
 
   private Principal useAfter(Duration pause) {
     time.advance(pause);
-    return authenticator.principal("127.0.0.1:1", null, "Bearer " + secret.secretText());
+    return authenticator.principal(
+        Principal.unproven("127.0.0.1:1"), "Bearer " + secret.secretText());
   }
 
   private long gauge() {

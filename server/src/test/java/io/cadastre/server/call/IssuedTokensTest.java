@@ -23,6 +23,7 @@ import io.cadastre.core.tls.CertificateMaker;
 import io.cadastre.core.tls.ReloadingTls;
 import io.cadastre.core.tls.TlsFiles;
 import io.cadastre.core.token.TokenTable;
+import io.cadastre.core.user.TrustedUsers;
 import io.cadastre.server.badinput.Shell;
 import io.cadastre.server.testing.TestIssuer;
 import io.cadastre.server.testing.TestMaster;
@@ -87,11 +88,16 @@ class IssuedTokensTest {
     issued = new IssuedTokens(configuration, new IssuerKeys(issuer.url(), pace, tls, "issuer"));
     authenticator =
         new Authenticator(
-            Set.of(), Optional.of(issued), Set::of, () -> TokenTable.EMPTY, token -> {});
+            Set.of(),
+            TrustedUsers.ALL,
+            Optional.of(issued),
+            Set::of,
+            () -> TokenTable.EMPTY,
+            token -> {});
   }
 
   private Principal principal(String token) {
-    return authenticator.principal("127.0.0.1:1", null, "Bearer " + token);
+    return authenticator.principal(Principal.unproven("127.0.0.1:1"), "Bearer " + token);
   }
 
   private MetadataException refusal(String token) {

@@ -58,6 +58,8 @@ final class SimulatedCluster implements AutoCloseable {
   static final Map<String, String> SETTINGS =
       Map.ofEntries(
           Map.entry("cadastre.security.superuser", Namespace.USER),
+          // A simulated connection has no socket, and so no owner.
+          Map.entry("cadastre.security.insecure.network", "true"),
           Map.entry("cadastre.security.supergroup", Namespace.GROUP),
           Map.entry("cadastre.master.http.enabled", "false"),
           // The checks use real files and sockets, and their reports travel over Ratis.

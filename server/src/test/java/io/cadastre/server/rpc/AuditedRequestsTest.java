@@ -21,6 +21,7 @@ import io.cadastre.core.memory.UnreadBytes;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.net.FreePorts;
 import io.cadastre.core.token.TokenTable;
+import io.cadastre.core.user.TrustedUsers;
 import io.cadastre.server.admission.Admission;
 import io.cadastre.server.call.AuditLog;
 import io.cadastre.server.call.Authenticator;
@@ -98,6 +99,7 @@ class AuditedRequestsTest {
                 List.of()),
             new Authenticator(
                 Set.of(Authentication.SIMPLE),
+                TrustedUsers.ALL,
                 Optional.empty(),
                 Set::of,
                 () -> TokenTable.EMPTY,

@@ -1,4 +1,5 @@
 # Scrapes the three masters of `cadastre local start`, without TLS. See docs/operating/alerts.md.
+# Run Prometheus as the user of the masters, or labels have aliases in place of paths.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s

@@ -16,8 +16,11 @@ scrape_configs:
   - job_name: cadastre
     scheme: https
     tls_config:
-      # A copy of the cluster's ca.pem. /metrics needs no client certificate or token.
+      # A copy of the cluster's ca.pem.
       ca_file: /etc/prometheus/cadastre-ca.pem
+      # From `cadastre security user ~/cadastre-ca prometheus`. Without credentials, labels have aliases in place of paths.
+      cert_file: /etc/prometheus/cadastre-user/certificate.pem
+      key_file: /etc/prometheus/cadastre-user/key.pem
     static_configs:
       # The HTTP ports. Each host must be named as in the master's certificate.
       - targets: [a.example.com:19872, b.example.com:19872, c.example.com:19872]

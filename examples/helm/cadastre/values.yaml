@@ -64,6 +64,7 @@ backup:
 
 # These objects need the Prometheus Operator.
 monitoring:
+  # With tls.certManager, Prometheus scrapes as the user `prometheus`. Otherwise labels have aliases in place of paths.
   podMonitor: false
   # The rules cover every cluster that Prometheus scrapes, so enable them in only one release.
   prometheusRule: false

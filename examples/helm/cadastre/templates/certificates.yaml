@@ -65,14 +65,15 @@ spec:
     size: 256
   issuerRef:
     {{- toYaml $issuer | nindent 4 }}
+{{- range $user := ternary (list "admin" "prometheus") (list "admin") .Values.monitoring.podMonitor }}
 ---
 apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:
-  name: {{ $name }}-admin
+  name: {{ $name }}-{{ $user }}
 spec:
-  secretName: {{ $name }}-admin
-  commonName: admin
+  secretName: {{ $name }}-{{ $user }}
+  commonName: {{ $user }}
   usages:
     - digital signature
     - client auth
@@ -81,4 +82,5 @@ spec:
     size: 256
   issuerRef:
     {{- toYaml $issuer | nindent 4 }}
+{{- end }}
 {{- end }}

@@ -24,6 +24,16 @@ spec:
           secret:
             name: {{ $name }}-masters
             key: ca.crt
+        {{- if $.Values.tls.certManager }}
+        # Without credentials, labels have aliases in place of paths.
+        cert:
+          secret:
+            name: {{ $name }}-prometheus
+            key: tls.crt
+        keySecret:
+          name: {{ $name }}-prometheus
+          key: tls.key
+        {{- end }}
       relabelings:
         # The alert rules and the dashboard need one job for each cluster, named cadastre-NAME.
         - action: replace

@@ -7,6 +7,8 @@ import com.codahale.metrics.Snapshot;
 import java.math.BigDecimal;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -35,12 +37,25 @@ public final class PrometheusText {
           .map(bound -> "le=\"" + bound + '"')
           .toList();
 
-  private final StringBuilder text = new StringBuilder(16_384);
+  /** The labels whose values are paths of the namespace or locations of stores. */
+  private static final Set<String> PATH_LABELS = Set.of("mount", "source");
 
-  private PrometheusText() {}
+  private final StringBuilder text = new StringBuilder(16_384);
+  private final UnaryOperator<String> shownPath;
+
+  private PrometheusText(UnaryOperator<String> shownPath) {
+    this.shownPath = shownPath;
+  }
 
   public static String of(Metrics metrics) {
-    PrometheusText page = new PrometheusText();
+    return of(metrics, path -> path);
+  }
+
+  /**
+   * @param shownPath gives the label value for a path, a distinct one for each
+   */
+  public static String of(Metrics metrics, UnaryOperator<String> shownPath) {
+    PrometheusText page = new PrometheusText(shownPath);
     metrics.series().stream()
         .collect(
             Collectors.groupingBy(Metrics.Series::name, LinkedHashMap::new, Collectors.toList()))
@@ -139,7 +154,8 @@ public final class PrometheusText {
   }
 
   private void label(char separator, String name, String value) {
-    text.append(separator).append(name).append("=\"").append(escaped(value, true)).append('"');
+    String shown = PATH_LABELS.contains(name) ? shownPath.apply(value) : value;
+    text.append(separator).append(name).append("=\"").append(escaped(shown, true)).append('"');
   }
 
   private static String number(double value) {

@@ -62,6 +62,17 @@ final class Api {
     return new Sender(peer, sources.calls().authenticator());
   }
 
+  /** Whether the API would serve this request's sender. Invalid credentials count as none. */
+  boolean isAuthenticated(Exchange exchange, Sender sender) {
+    try {
+      Origins.check(exchange.request(), sender.usesLoopback(), sources.hosts());
+      Principal principal = sender.principal(exchange.request().header("Authorization"));
+      return sources.calls().callers().isAuthenticated(principal);
+    } catch (MetadataException | Refusal refused) {
+      return false;
+    }
+  }
+
   void handle(Exchange exchange, Sender sender) {
     ApiExchange call = new ApiExchange(exchange, workers, sources.groupId());
     call.countWith((operation, code) -> count(call, sender, operation, code));

@@ -53,8 +53,8 @@ public record Health(
     return codedWarnings.stream().map(warning -> warning.code().name()).toList();
   }
 
-  /** As a JSON object, one member a line. */
-  String toJson() {
+  /** As a JSON object, one member a line, with these texts as its warnings. */
+  String toJson(List<String> shownWarnings) {
     StringBuilder json = new StringBuilder("{\n");
     member(json, "node", quoted(node));
     member(json, "clusterId", quoted(clusterId));
@@ -74,7 +74,7 @@ public record Health(
     member(json, "backupAgeSeconds", String.valueOf(backupAgeSeconds));
     List<String> quotedCodes = warningCodes().stream().map(Health::quoted).toList();
     member(json, "warningCodes", "[" + String.join(", ", quotedCodes) + "]");
-    List<String> quotedWarnings = warnings().stream().map(Health::quoted).toList();
+    List<String> quotedWarnings = shownWarnings.stream().map(Health::quoted).toList();
     json.append("  \"warnings\": [").append(String.join(", ", quotedWarnings)).append("]\n}\n");
     return json.toString();
   }

@@ -142,7 +142,7 @@ public final class HttpEndpoint implements AutoCloseable {
       if (api != null && Api.serves(exchange.request().path())) {
         api.handle(exchange, sender);
       } else {
-        pages.handle(exchange);
+        pages.handle(exchange, () -> api != null && api.isAuthenticated(exchange, sender));
       }
     }
 

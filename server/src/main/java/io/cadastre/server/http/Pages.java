@@ -3,11 +3,16 @@ package io.cadastre.server.http;
 import io.cadastre.core.metrics.PrometheusText;
 import io.cadastre.server.http.request.Workers;
 import io.cadastre.server.http.transport.Exchange;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,7 +20,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Everything outside the API: {@code /health} and the probes below it, {@code /metrics}, and the
  * files of the {@link WebPage}. They need no authentication and no admission, and run on their own
- * threads, so a busy API does not delay them. Thread-safe.
+ * threads, so a busy API does not delay them. Only an authenticated caller gets the texts of
+ * warnings and the paths in metrics. Thread-safe.
  */
 final class Pages implements AutoCloseable {
   static final int THREADS = 4;
@@ -29,6 +35,12 @@ final class Pages implements AutoCloseable {
 
   private final Map<String, Supplier<HttpAnswer>> routes = new TreeMap<>();
 
+  /** The routes that give an authenticated caller more. */
+  private final Map<String, Supplier<HttpAnswer>> detailedRoutes = new TreeMap<>();
+
+  /** Without it, a caller could confirm a guessed path by computing its alias. */
+  private final String aliasKey = UUID.randomUUID().toString();
+
   // Separate, so that a flood of requests for large pages does not fail a probe.
   private final ThreadPoolExecutor probes = Workers.pool("http-probe", THREADS / 2);
   private final ThreadPoolExecutor others = Workers.pool("http-page", THREADS / 2);
@@ -39,14 +51,26 @@ final class Pages implements AutoCloseable {
       routes.putAll(WebPage.routes());
       routes.put("/openapi.json", () -> new HttpAnswer(200, "application/json", OpenApi.TEXT));
     }
-    routes.put(
-        "/metrics",
-        () ->
-            new HttpAnswer(200, PrometheusText.CONTENT_TYPE, PrometheusText.of(sources.metrics())));
-    routes.put("/health", () -> new HttpAnswer(200, "application/json", source.health().toJson()));
+    routes.put("/metrics", () -> metrics(PrometheusText.of(sources.metrics(), this::alias)));
+    detailedRoutes.put("/metrics", () -> metrics(PrometheusText.of(sources.metrics())));
+    routes.put("/health", () -> health(source.health(), Health::warningCodes));
+    detailedRoutes.put("/health", () -> health(source.health(), Health::warnings));
     routes.put("/health/live", () -> probe(source.health().live(), "live"));
     routes.put("/health/ready", () -> probe(source.health().ready(), "ready"));
     routes.put("/health/leader", () -> probe(source.health().leader(), "leader"));
+  }
+
+  /** Keeps the series of a mount apart, so alerts work for a scraper without credentials. */
+  private String alias(String path) {
+    return "hidden-" + UUID.nameUUIDFromBytes((aliasKey + path).getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static HttpAnswer metrics(String text) {
+    return new HttpAnswer(200, PrometheusText.CONTENT_TYPE, text);
+  }
+
+  private static HttpAnswer health(Health health, Function<Health, List<String>> shownWarnings) {
+    return new HttpAnswer(200, "application/json", health.toJson(shownWarnings.apply(health)));
   }
 
   private static HttpAnswer probe(boolean claim, String name) {
@@ -54,9 +78,11 @@ final class Pages implements AutoCloseable {
   }
 
   /** Never blocks. */
-  void handle(Exchange exchange) {
+  void handle(Exchange exchange, BooleanSupplier authenticated) {
     String path = exchange.request().path();
-    Supplier<HttpAnswer> route = routes.get(path);
+    Supplier<HttpAnswer> route =
+        (detailedRoutes.containsKey(path) && authenticated.getAsBoolean() ? detailedRoutes : routes)
+            .get(path);
     int api = path.indexOf(Api.PREFIX);
     if (api > 0) {
       send(

@@ -133,9 +133,11 @@ class HttpEndpointTest {
               "leaderAddress": "h:1",
               "backupAgeSeconds": 30,
               "warningCodes": ["UNSAFE_SETTING", "UNSAFE_SETTING"],
-              "warnings": ["the network is \\"insecure\\"", "a\\u000ab\\\\"]
+              "warnings": ["UNSAFE_SETTING", "UNSAFE_SETTING"]
             }
             """);
+    assertThat(source.health().toJson(source.health().warnings()))
+        .contains("\"warnings\": [\"the network is \\\"insecure\\\"\", \"a\\u000ab\\\\\"]");
   }
 
   @Test
@@ -157,7 +159,7 @@ class HttpEndpointTest {
     assertThat(response.statusCode()).isEqualTo(200);
     assertThat(response.body()).isEmpty();
     assertThat(response.headers().firstValue("Content-Length"))
-        .contains(String.valueOf(FOLLOWER.toJson().length()));
+        .contains(String.valueOf(FOLLOWER.toJson(List.of()).length()));
   }
 
   @Test

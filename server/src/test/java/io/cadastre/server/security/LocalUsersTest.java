@@ -102,6 +102,7 @@ class LocalUsersTest {
 
   @Test
   void anotherUserCannotChooseANameOverHttp() throws Exception {
+    master.with("cadastre.master.raft.unsafe.no.fsync", "true");
     start();
     String other = asOtherUser(port(2));
 
@@ -111,6 +112,7 @@ class LocalUsersTest {
       assertThat(response.body()).contains("user id " + OTHER_UID, "--secure");
       assertThat(get("127.0.0.1:" + port(2), path).statusCode()).as(path).isEqualTo(200);
     }
+    assertThat(get(other, "/health").body()).contains("UNSAFE_SETTING").doesNotContain("fsync");
     assertThat(get(other, "/health/leader").statusCode()).isEqualTo(200);
   }
 

@@ -2,9 +2,11 @@ package io.cadastre.server.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
 
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MetadataClientBuilder;
+import io.cadastre.client.MountOptions;
 import io.cadastre.core.api.TlsCredentials;
 import io.cadastre.core.api.proto.AdminServiceGrpc;
 import io.cadastre.core.api.proto.CheckpointServiceGrpc;
@@ -31,6 +33,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -56,7 +59,7 @@ class UnauthenticatedCallerTest {
     files = new OpensslFiles(directory);
     admin = files.tls("P-256.crt", "P-256.key", "ca.crt");
     anonymous = files.trusting("ca.crt");
-    master = files.master(admin).start();
+    master = files.master(admin).with("cadastre.security.impersonators", "hive").start();
     try (MetadataClient client = client(admin).build()) {
       client.createDirectory("/private");
     }
@@ -175,6 +178,35 @@ class UnauthenticatedCallerTest {
   @ValueSource(strings = {"/health", "/health/live", "/health/leader", "/metrics", "/"})
   void probesMetricsAndThePageItselfStayOpen(String path) throws Exception {
     assertThat(get(anonymous, path).statusCode()).isEqualTo(200);
+  }
+
+  @Test
+  void healthHasOnlyTheCodesOfWarnings() throws Exception {
+    assertThat(get(anonymous, "/health").body())
+        .contains("UNSAFE_SETTING")
+        .doesNotContain("impersonators");
+    assertThat(get(admin, "/health").body()).contains("impersonators");
+  }
+
+  @Test
+  void metricsHaveTheSeriesOfAMountButNoPath(@TempDir Path directory) throws Exception {
+    Path store = Files.createDirectory(directory.resolve("payroll"));
+    try (MetadataClient client = client(admin).build()) {
+      client.mount(
+          "/payroll",
+          store.toUri().toString(),
+          MountOptions.DEFAULT.withProperties(Map.of("file.events", "true")));
+    }
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(get(admin, "/metrics").body())
+                    .contains("mount=\"/payroll\"")
+                    .containsPattern("source=\".*payroll"));
+
+    assertThat(get(anonymous, "/metrics").body())
+        .contains("mount=\"hidden-", "source=\"hidden-")
+        .doesNotContain("payroll", "=\"/");
   }
 
   @Test

@@ -68,7 +68,9 @@ final class MetricsApi {
             URI.create("http://127.0.0.1:" + endpoint.address().getPort() + "/metrics")
                 .toURL()
                 .openStream()) {
-      return new String(page.readAllBytes(), StandardCharsets.UTF_8);
+      // This endpoint authenticates nobody, so it shows aliases in place of paths.
+      return new String(page.readAllBytes(), StandardCharsets.UTF_8)
+          .replaceAll("\"hidden-[0-9a-f-]+\"", "\"*\"");
     }
   }
 }

@@ -39,7 +39,10 @@ final class ClusterRoutes {
         probe(
             "/health/leader",
             "Returns 200 if this master is the leader and accepts writes, else 503."),
-        probe("/metrics", "Returns this master's metrics in the Prometheus text format."));
+        probe(
+            "/metrics",
+            "Returns this master's metrics in the Prometheus text format. A caller without"
+                + " credentials gets aliases in place of paths."));
   }
 
   private static Route probe(String path, String summary) {

@@ -129,7 +129,8 @@ final class ClusterSchemas {
           .has(
               "warnings",
               STRING.array(),
-              "Messages about conditions that need an operator's attention.")
+              "Messages about conditions that need an operator's attention. A caller without"
+                  + " credentials gets their codes instead.")
           .has(
               "warningCodes",
               STRING.array(),

@@ -10,6 +10,7 @@ import io.cadastre.core.api.proto.GatewayInfo;
 import io.cadastre.core.api.proto.MountTable;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.token.GatewayKey;
+import io.cadastre.core.token.GatewayKey.Level;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -32,9 +33,16 @@ final class Mounts {
   private static final Pattern CONTAINER = Pattern.compile("abfss?://([^@/]+)@");
 
   enum Access {
-    LIST,
-    READ,
-    WRITE
+    LIST(Level.RO),
+    READ(Level.RO),
+    WRITE(Level.RW),
+    PURGE(Level.PURGE);
+
+    private final Level needed;
+
+    Access(Level needed) {
+      this.needed = needed;
+    }
   }
 
   private final MetadataClient client;
@@ -119,7 +127,7 @@ final class Mounts {
     if (DOT_COMPONENT.matcher(access == Access.LIST ? key + "*" : key).find()) {
       throw S3Error.invalid("The gateway refuses a key with the component . or ..: " + key);
     }
-    if (!caller.allows(bucket, key, access == Access.WRITE)) {
+    if (!caller.allows(bucket, key, access.needed)) {
       throw S3Error.denied(
           "This access key may not "
               + access.name().toLowerCase(Locale.ROOT)
@@ -128,7 +136,8 @@ final class Mounts {
               + "/"
               + key
               + ". It has "
-              + caller.grants());
+              + caller.grants()
+              + (access == Access.PURGE ? "; deleting a version needs purge=PREFIX" : ""));
     }
   }
 
@@ -149,7 +158,7 @@ final class Mounts {
             prefix ->
                 prefix.length() > directory.length()
                     && prefix.startsWith(directory)
-                    && caller.allows(bucket, prefix, true));
+                    && caller.allows(bucket, prefix, Level.RW));
   }
 
   /** Returns the bucket's mounts at the gateway's endpoint, and fails if there is none. */

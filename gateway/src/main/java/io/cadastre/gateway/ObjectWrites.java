@@ -173,7 +173,7 @@ record ObjectWrites(Mounts mounts, Store store, Uploads uploads, ObjectReads rea
               call.exchange().log().keys = keys;
               boolean quiet = Boolean.parseBoolean(delete.text("Quiet").strip());
               return mounts
-                  .resolve(call, call.request().bucket(), keys, Mounts.Access.WRITE)
+                  .resolve(call, call.request().bucket(), keys, access(nameVersions(objects)))
                   .thenCompose(
                       targets ->
                           store
@@ -187,8 +187,7 @@ record ObjectWrites(Mounts mounts, Store store, Uploads uploads, ObjectReads rea
     if (objects.stream().anyMatch(ObjectWrites::isConditional)) {
       targets.forEach(target -> requireConditions(target, store.productFor(target.mount())));
     }
-    boolean versions = objects.stream().anyMatch(object -> !object.children("VersionId").isEmpty());
-    Write write = new Write(store, call, targets, versions, Optional.empty());
+    Write write = new Write(store, call, targets, nameVersions(objects), Optional.empty());
     if (targets.stream().anyMatch(target -> store.productFor(target.mount()).mayBeOzone())) {
       // Its own DeleteObjects would also remove the keys below these, which nobody has checked.
       return write.deleteEach(objects, quiet);
@@ -197,6 +196,14 @@ record ObjectWrites(Mounts mounts, Store store, Uploads uploads, ObjectReads rea
     Xml checked = new Xml("Delete");
     objects.forEach(checked::add);
     return write.send(checked.add("Quiet", quiet).toDocument());
+  }
+
+  private static boolean nameVersions(List<Xml> objects) {
+    return objects.stream().anyMatch(object -> !object.children("VersionId").isEmpty());
+  }
+
+  private static Mounts.Access access(boolean deletesVersions) {
+    return deletesVersions ? Mounts.Access.PURGE : Mounts.Access.WRITE;
   }
 
   private static boolean isConditional(Xml object) {
@@ -226,7 +233,7 @@ record ObjectWrites(Mounts mounts, Store store, Uploads uploads, ObjectReads rea
     }
     boolean versions = call.operation().deletes() && request.query().containsKey("versionId");
     return mounts
-        .resolve(call, request.bucket(), request.key(), Mounts.Access.WRITE)
+        .resolve(call, request.bucket(), request.key(), access(versions))
         .thenCompose(
             target -> {
               return call.exchange()

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cadastre.core.token.GatewayKey;
+import io.cadastre.core.token.GatewayKey.Level;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,10 +37,10 @@ class KeyFileTest {
             .get("ONE");
     assertThat(key.toLine())
         .endsWith(" user=alice groups=a,b ro=s3://lake/t/ rw=\"s3://lake/my dir/\"");
-    assertThat(key.allows("lake", "my dir/x", true)).isTrue();
-    assertThat(key.allows("lake", "my dir2/x", false)).isFalse();
-    assertThat(key.allows("lake", "t/x", true)).isFalse();
-    assertThat(key.allows("lake2", "t/x", false)).isFalse();
+    assertThat(key.allows("lake", "my dir/x", Level.RW)).isTrue();
+    assertThat(key.allows("lake", "my dir2/x", Level.RO)).isFalse();
+    assertThat(key.allows("lake", "t/x", Level.RW)).isFalse();
+    assertThat(key.allows("lake2", "t/x", Level.RO)).isFalse();
   }
 
   @ParameterizedTest
@@ -62,7 +63,7 @@ class KeyFileTest {
 
     assertThat(key.secret()).isEqualTo(secret);
     assertThat(key.user()).isEqualTo("o'brien");
-    assertThat(key.allows("lake", "a,b#1/x", false)).isTrue();
+    assertThat(key.allows("lake", "a,b#1/x", Level.RO)).isTrue();
   }
 
   @ParameterizedTest

@@ -7,6 +7,7 @@ import io.cadastre.cli.base.CliFailure;
 import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.token.GatewayKey;
+import io.cadastre.core.token.GatewayKey.Level;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -39,6 +40,12 @@ public final class GatewayKeyCommand extends CliCommand {
       paramLabel = "PREFIX",
       description = "Like --ro, and also allow writes and deletes.")
   private List<String> writable = new ArrayList<>();
+
+  @Option(
+      names = "--purge",
+      paramLabel = "PREFIX",
+      description = "Like --rw, and also allow deleting versions of objects permanently.")
+  private List<String> purgeable = new ArrayList<>();
 
   @Option(
       names = {"--groups", "--group"},
@@ -77,14 +84,15 @@ public final class GatewayKeyCommand extends CliCommand {
   }
 
   private GatewayKey generate() {
-    if (readable.isEmpty() && writable.isEmpty()) {
+    if (readable.isEmpty() && writable.isEmpty() && purgeable.isEmpty()) {
       throw CliFailure.usage(
           "A key needs a prefix. Pass --ro or --rw, such as --ro s3://lake/tables/.");
     }
     try {
       List<GatewayKey.Grant> grants = new ArrayList<>();
-      readable.forEach(prefix -> grants.add(GatewayKey.Grant.parse(false, prefix.strip())));
-      writable.forEach(prefix -> grants.add(GatewayKey.Grant.parse(true, prefix.strip())));
+      readable.forEach(prefix -> grants.add(GatewayKey.Grant.parse(Level.RO, prefix.strip())));
+      writable.forEach(prefix -> grants.add(GatewayKey.Grant.parse(Level.RW, prefix.strip())));
+      purgeable.forEach(prefix -> grants.add(GatewayKey.Grant.parse(Level.PURGE, prefix.strip())));
       String user =
           Objects.requireNonNullElse(context().options().user(), context().environment().user());
       return GatewayKey.generate(user.strip(), groups.stream().map(String::strip).toList(), grants);

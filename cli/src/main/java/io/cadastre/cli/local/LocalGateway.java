@@ -102,7 +102,9 @@ final class LocalGateway {
       GatewayKeyCommand.append(
           keyFile(),
           GatewayKey.generate(
-              environment.user(), List.of(), List.of(GatewayKey.Grant.parse(true, "*"))));
+              environment.user(),
+              List.of(),
+              List.of(GatewayKey.Grant.parse(GatewayKey.Level.RW, "*"))));
     }
     try {
       awaitReady(launch(environment), timeout);

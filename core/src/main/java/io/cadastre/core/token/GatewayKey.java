@@ -5,6 +5,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.StringJoiner;
@@ -15,8 +16,8 @@ import java.util.stream.Stream;
 
 /**
  * An access key of the S3 gateway, as one line of its key file: {@code ID SECRET user=NAME
- * groups=A,B ro=s3://BUCKET/PREFIX/ rw=...}. Wrong input causes an IllegalArgumentException whose
- * message never quotes the secret.
+ * groups=A,B ro=s3://BUCKET/PREFIX/ rw=... purge=...}. Wrong input causes an
+ * IllegalArgumentException whose message never quotes the secret.
  */
 public record GatewayKey(
     String id, String secret, String user, List<String> groups, List<Grant> grants) {
@@ -24,9 +25,18 @@ public record GatewayKey(
   private static final Pattern LINE = Pattern.compile("(?Us)\\s*+(\\S++)\\s++([^\\s#]\\S*+)(.*)");
 
   private static final Pattern FINAL_SEPARATOR = Pattern.compile("[,;]++$");
-  private static final Pattern SECOND_PREFIX = Pattern.compile("/[,;]|[,;](?:s3[an]?://|r[ow]=)");
+  private static final Pattern SECOND_PREFIX =
+      Pattern.compile("/[,;]|[,;](?:s3[an]?://|r[ow]=|purge=)");
   private static final String FORM =
-      "expected ACCESS_KEY SECRET user=NAME [groups=A,B], and ro=PREFIX or rw=PREFIX";
+      "expected ACCESS_KEY SECRET user=NAME [groups=A,B], and ro=PREFIX, rw=PREFIX or purge=PREFIX";
+
+  /** What a grant allows. Each level includes those before it. */
+  public enum Level {
+    RO,
+    RW,
+    /** Also deleting versions, which cannot be undone. */
+    PURGE
+  }
 
   /**
    * Access to the keys below one directory.
@@ -34,14 +44,14 @@ public record GatewayKey(
    * @param bucket {@code *} for all buckets
    * @param prefix empty, or ends with a slash
    */
-  public record Grant(boolean writable, String bucket, String prefix) {
+  public record Grant(Level level, String bucket, String prefix) {
     private static final Pattern LOCATION =
         Pattern.compile("(?i:s3[an]?://)?([A-Za-z0-9][\\w.-]*)(?:/([^*\"\\p{Cntrl}]*))?");
 
     /** Parses {@code *}, or a bucket and directory with an optional scheme and final {@code /*}. */
-    public static Grant parse(boolean writable, String text) {
+    public static Grant parse(Level level, String text) {
       if (text.equals("*")) {
-        return new Grant(writable, "*", "");
+        return new Grant(level, "*", "");
       }
       Matcher location = LOCATION.matcher(text.replaceFirst("/\\*$", "/"));
       if (!location.matches() || text.matches(".*,\\s*s3[an]?://.*")) {
@@ -52,7 +62,7 @@ public record GatewayKey(
       }
       String path = Objects.requireNonNullElse(location.group(2), "");
       return new Grant(
-          writable, location.group(1), path.isEmpty() || path.endsWith("/") ? path : path + "/");
+          level, location.group(1), path.isEmpty() || path.endsWith("/") ? path : path + "/");
     }
 
     private boolean isIn(String name) {
@@ -62,7 +72,8 @@ public record GatewayKey(
     @Override
     public String toString() {
       return field(
-          writable ? "rw" : "ro", bucket.equals("*") ? "*" : "s3://" + bucket + "/" + prefix);
+          level.name().toLowerCase(Locale.ROOT),
+          bucket.equals("*") ? "*" : "s3://" + bucket + "/" + prefix);
     }
   }
 
@@ -71,7 +82,7 @@ public record GatewayKey(
         id.matches("[\\w.-]{3,128}"),
         "the access key must have 3 to 128 letters, digits, dots, hyphens or underscores");
     require(
-        secret.matches("[!#-~]{16,128}") && !secret.matches("(user|groups|ro|rw)=.*"),
+        secret.matches("[!#-~]{16,128}") && !secret.matches("(user|groups|ro|rw|purge)=.*"),
         "the second word is the secret, and must have 16 to 128 ASCII characters");
     require(!user.isEmpty() && !grants.isEmpty(), "a key needs a user and a prefix; " + FORM);
     require(
@@ -119,17 +130,17 @@ public record GatewayKey(
           user = field[1];
         }
         case "groups" -> groups.addAll(groupsOf(word));
-        case "ro", "rw" -> {
+        case "ro", "rw", "purge" -> {
           require(
               !TypedText.has(word, SECOND_PREFIX),
               "write ro= or rw= before each prefix, or put a prefix with a comma or semicolon in quotes");
-          grants.add(Grant.parse(field[0].equals("rw"), field[1]));
+          grants.add(Grant.parse(Level.valueOf(field[0].toUpperCase(Locale.ROOT)), field[1]));
         }
         default ->
             throw new IllegalArgumentException(
                 "word "
                     + (i + 3)
-                    + " does not start with user=, groups=, ro= or rw=; put a value with spaces in double quotes");
+                    + " does not start with user=, groups=, ro=, rw= or purge=; put a value with spaces in double quotes");
       }
     }
     return Optional.of(
@@ -151,13 +162,13 @@ public record GatewayKey(
   }
 
   /** Whether any grant covers the key, or every key with this prefix. */
-  public boolean allows(String bucket, String key, boolean write) {
+  public boolean allows(String bucket, String key, Level needed) {
     return grants.stream()
         .anyMatch(
             grant ->
                 grant.isIn(bucket)
                     && key.startsWith(grant.prefix())
-                    && (grant.writable() || !write));
+                    && grant.level().compareTo(needed) >= 0);
   }
 
   /** Whether any grant is in this bucket. */

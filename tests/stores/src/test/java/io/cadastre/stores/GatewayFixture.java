@@ -82,7 +82,7 @@ final class GatewayFixture implements AutoCloseable {
     Files.write(
         keys,
         List.of(
-            "%s %s user=%s rw=*"
+            "%s %s user=%s purge=*"
                 .formatted(ADMIN, SECRET, master.client().whoAmI().value().getUser()),
             "%1$s %2$s user=alice rw=%3$s/alice ro=%3$s/shared"
                 .formatted(ALICE, SECRET, store.uri())));

@@ -51,6 +51,7 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.Bucket;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** The AWS SDK and raw requests, through a gateway, on a store that checks signatures. */
@@ -93,6 +94,28 @@ class GatewayTest {
 
   private static void assertListed(String prefix, int objects) {
     assertThat(lake.list(lake.s3, prefix)).isEqualTo(lake.list(lake.bare, prefix)).hasSize(objects);
+  }
+
+  @Test
+  void deletingAVersionNeedsItsOwnGrant() {
+    String key = ROOT + "alice/versioned";
+    lake.put(lake.s3, "alice/versioned", "kept");
+    ObjectIdentifier version = ObjectIdentifier.builder().key(key).versionId("null").build();
+
+    try (S3Client alice = client(lake.gateway.url(), ALICE, SECRET)) {
+      assertThatThrownBy(
+              () -> alice.deleteObject(call -> call.bucket(BUCKET).key(key).versionId("null")))
+          .hasMessageContaining("needs purge=PREFIX");
+      assertThatThrownBy(
+              () ->
+                  alice.deleteObjects(
+                      call -> call.bucket(BUCKET).delete(all -> all.objects(version))))
+          .hasMessageContaining("needs purge=PREFIX");
+    }
+    assertThat(lake.get(lake.bare, "alice/versioned")).isEqualTo("kept");
+
+    lake.s3.deleteObjects(call -> call.bucket(BUCKET).delete(all -> all.objects(version)));
+    assertListed("alice/versioned", 0);
   }
 
   @Test

@@ -67,6 +67,7 @@ public final class IssuedTokens implements AutoCloseable {
   private final String audience;
   private final String userClaim;
   private final String groupsClaim;
+  private final ReservedNames reserved;
   private final IssuerKeys keys;
   private final DefaultJWTClaimsVerifier<SecurityContext> claimsVerifier;
   private final DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
@@ -76,6 +77,7 @@ public final class IssuedTokens implements AutoCloseable {
     this.audience = configuration.get(ConfigKeys.OIDC_AUDIENCE);
     this.userClaim = configuration.get(ConfigKeys.OIDC_USER_CLAIM);
     this.groupsClaim = configuration.get(ConfigKeys.OIDC_GROUPS_CLAIM);
+    this.reserved = new ReservedNames(configuration);
     this.keys = keys;
     this.claimsVerifier =
         new DefaultJWTClaimsVerifier<>(
@@ -210,11 +212,12 @@ public final class IssuedTokens implements AutoCloseable {
       throw new ParseException("its claim " + userClaim + " does not contain a user name", 0);
     }
     checkEmailVerified(claims);
+    reserved.checkUser(user);
     return new KnownToken(
         Objects.requireNonNullElse(claims.getJWTID(), "without-id"),
         "",
         user,
-        groups(claims),
+        reserved.removeFrom(groups(claims)),
         issuer,
         claims.getIssueTime() == null ? 0 : claims.getIssueTime().getTime(),
         // As late as it is taken.

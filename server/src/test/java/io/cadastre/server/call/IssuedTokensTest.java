@@ -59,6 +59,7 @@ class IssuedTokensTest {
   private static final Duration SHORT = Duration.ofMillis(100);
 
   private String userClaim = "email";
+  private Map<String, String> privileged = Map.of();
   private TestIssuer issuer;
   private IssuedTokens issued;
   private Authenticator authenticator;
@@ -83,6 +84,7 @@ class IssuedTokensTest {
   private void open(Duration refresh, Duration outage, SSLSocketFactory tls) {
     Map<String, String> settings = new HashMap<>(issuer.settings());
     settings.put("cadastre.security.oidc.user.claim", userClaim);
+    settings.putAll(privileged);
     Configuration configuration = ConfigurationLoader.load(ConfigScope.MASTER, settings);
     IssuerKeys.Pace pace = new IssuerKeys.Pace(refresh, SHORT, SHORT, outage);
     issued = new IssuedTokens(configuration, new IssuerKeys(issuer.url(), pace, tls, "issuer"));
@@ -148,6 +150,31 @@ class IssuedTokensTest {
     issuer.comeBack();
     await().until(() -> issued.warning().isEmpty());
     authenticator.check(alice);
+  }
+
+  @Test
+  void aTokenIsNotPrivilegedByAnOrdinaryName() throws Exception {
+    privileged = Map.of("cadastre.security.superuser", "admin");
+    open(SHORT, DAY);
+    List<String> groups = List.of("supergroup", "staff", "operators");
+    String token = signed(issuer.key(), issuer.claims().claim("groups", groups));
+    awaitTaken(token);
+
+    assertThat(principal(token).proof().groups()).containsExactly("staff");
+    refused(signed(issuer.key(), issuer.claims().claim("email", "admin")), "superuser 'admin'");
+  }
+
+  @Test
+  void aTokenIsPrivilegedByTheNamesThatWereChosenForIt() throws Exception {
+    privileged =
+        Map.of(
+            "cadastre.security.superuser", "alice@example.com",
+            "cadastre.security.supergroup", "supergroup");
+    open(SHORT, DAY);
+    String token = signed(issuer.key(), issuer.claims().claim("groups", "supergroup"));
+    awaitTaken(token);
+
+    assertThat(principal(token).proof().groups()).containsExactly("supergroup");
   }
 
   @Test

@@ -532,7 +532,7 @@ final class RepositoryTools implements BackupTools {
                     + ", whose old masters must never start again. Any change that they acknowledged"
                     + " later is lost. "
                     + RecoveryTools.GOES_ON
-                : " of a new cluster. Its mounts are inactive: it sends no requests to their"
+                : " of a new cluster, without tokens. Its mounts are inactive: it sends no requests to their"
                     + " stores until you run `cadastre fs update-mount --activate`."));
     lines.add(
         "Every master in cadastre.cluster.members starts as a voter. To have readers again, run"

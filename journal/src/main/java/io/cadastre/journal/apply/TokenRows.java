@@ -21,7 +21,7 @@ import java.util.Set;
 
 /**
  * The access tokens: the family `tokens`. A key is a token id in UTF-8, and a value is a {@link
- * PutToken}. A restored cluster keeps the tokens.
+ * PutToken}. A recovered cluster keeps the tokens; a clone starts by removing them.
  */
 public final class TokenRows extends ReplicatedTable<TokenTable> {
   public static final TokenRows TABLE = new TokenRows();
@@ -42,6 +42,11 @@ public final class TokenRows extends ReplicatedTable<TokenTable> {
   /** The record that removes a token, if it exists. */
   public static JournalRecord remove(String id) {
     return JournalRecord.newBuilder().setRemoveToken(RemoveToken.newBuilder().setId(id)).build();
+  }
+
+  /** The records that remove all tokens, in the order of their ids. */
+  public static List<JournalRecord> removeAll(RowReader store) {
+    return TABLE.load(store).all().stream().map(token -> remove(token.id())).toList();
   }
 
   @Override

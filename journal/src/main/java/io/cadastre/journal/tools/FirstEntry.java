@@ -6,9 +6,11 @@ import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.BeginLife;
 import io.cadastre.journal.record.proto.JournalEntry;
+import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PlannedOperation;
 import io.cadastre.journal.store.RocksInodeStore;
 import java.io.IOException;
+import java.util.List;
 
 /** The entry with which the log of a new life begins. */
 final class FirstEntry {
@@ -19,13 +21,15 @@ final class FirstEntry {
 
   /**
    * @param clusterMillis cluster time of the state that goes on
+   * @param more records to apply after {@code life}
    */
-  static JournalEntry of(BeginLife life, long clusterMillis) {
+  static JournalEntry of(BeginLife life, long clusterMillis, List<JournalRecord> more) {
     return JournalEntry.newBuilder()
         .setFormat(FormatVersion.ENTRY)
         .setPlannedTerm(RestoredStorage.FIRST_TERM)
         .setClusterMillis(clusterMillis)
-        .addOperations(PlannedOperation.newBuilder().addRecords(Records.of(life)))
+        .addOperations(
+            PlannedOperation.newBuilder().addRecords(Records.of(life)).addAllRecords(more))
         .build();
   }
 

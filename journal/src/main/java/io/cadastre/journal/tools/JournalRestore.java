@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.repository.RepositoryFiles;
+import io.cadastre.journal.apply.TokenRows;
 import io.cadastre.journal.backup.Backup;
 import io.cadastre.journal.backup.BackupReader;
 import io.cadastre.journal.backup.DirectoryFiles;
@@ -339,7 +340,7 @@ public final class JournalRestore {
           hash = StateHash.of(store, rows -> progress.at("hashing", rows, expected));
         }
         OfflineApply.forgetLog(store);
-        first = firstEntry(restorePlan, StoredState.of(store), preview.target());
+        first = firstEntry(restorePlan, store, preview.target());
         FirstEntry.apply(store, first);
         store.sync();
       }
@@ -355,7 +356,8 @@ public final class JournalRestore {
   }
 
   /** The entry is identical for all members that are restored to this point in this cluster. */
-  private JournalEntry firstEntry(RestorePlan restorePlan, StoredState state, Target target) {
+  private JournalEntry firstEntry(RestorePlan restorePlan, RocksInodeStore store, Target target) {
+    StoredState state = StoredState.of(store);
     Manifest manifest = restorePlan.backup().manifest();
     NewCluster cluster = cluster(restorePlan, target);
     long lives = Math.max(1, cluster.epoch() - manifest.source().epoch());
@@ -375,6 +377,8 @@ public final class JournalRestore {
             .setFromClusterId(manifest.source().clusterId())
             .setFromEpoch(manifest.source().epoch())
             .build();
-    return FirstEntry.of(life, state.clusterMillis());
+    // A clone never learns which tokens its original has revoked after the restored state.
+    return FirstEntry.of(
+        life, state.clusterMillis(), target.takeOver() ? List.of() : TokenRows.removeAll(store));
   }
 }

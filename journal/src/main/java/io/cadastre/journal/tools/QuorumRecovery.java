@@ -333,7 +333,7 @@ public final class QuorumRecovery {
       }
       OfflineApply.forgetLog(store);
       long highest = new EarlierStorages(storage, old.clusterId()).highestEpoch();
-      first = FirstEntry.of(life(state, highest), state.clusterMillis());
+      first = FirstEntry.of(life(state, highest), state.clusterMillis(), List.of());
       FirstEntry.apply(store, first);
       store.sync();
     }

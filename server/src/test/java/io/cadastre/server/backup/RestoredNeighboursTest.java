@@ -119,7 +119,7 @@ class RestoredNeighboursTest {
   }
 
   @Test
-  void aCopyHasTheTokensOfItsOriginalAndNotItsNeighbours() throws IOException {
+  void aCopyHasNeitherTheTokensNorThePeersOfItsOriginal() throws IOException {
     Path lake = Files.createDirectory(directory.resolve("lake"));
     try (TestMaster paris = TestMaster.in(directory.resolve("paris")).start()) {
       for (TestMaster master : new TestMaster[] {original, paris}) {
@@ -129,7 +129,7 @@ class RestoredNeighboursTest {
       run(paris, "cross-cluster join --as paris " + original.address()).succeeds();
       run(original, "security token create --user etl").succeeds();
       try (TestMaster copy = copy().start()) {
-        assertThat(run(copy, "security token list").succeeds().out()).contains("etl");
+        assertThat(run(copy, "security token list").succeeds().out()).doesNotContain("etl");
         assertThat(run(copy, "cross-cluster list").out()).doesNotContain("london", "paris");
         assertThat(run(copy, "cross-cluster join --as london " + paris.address()).exit())
             .isNotZero();

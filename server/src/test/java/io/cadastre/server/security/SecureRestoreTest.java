@@ -34,7 +34,7 @@ class SecureRestoreTest {
   }
 
   @Test
-  void aTokenWorksInACopyAndAfterATakeOver() throws IOException {
+  void aTokenWorksAfterATakeOverButNotInACopy() throws IOException {
     CertificateDirectory ca = CertificateDirectory.create(directory.resolve("ca"), "ca");
     Map<String, String> master =
         SecureJoinTest.settings(ca.master("m1", List.of("127.0.0.1"), LIFE));
@@ -54,11 +54,15 @@ class SecureRestoreTest {
       original.stop();
       admin.run(restore(copy, "--yes")).succeeds();
       admin.run(restore(original, "--yes --take-over")).succeeds();
-      for (TestMaster restored : List.of(copy.start(), original.start())) {
-        assertThat(
-                shell(restored, holder).run("fs", "ls", "/", "--timeout", "90s").succeeds().out())
-            .contains("/before");
-      }
+      shell(copy.start(), holder)
+          .run("fs", "ls", "/", "--timeout", "90s")
+          .refuses(3, "unknown or was revoked");
+      assertThat(
+              shell(original.start(), holder)
+                  .run("fs", "ls", "/", "--timeout", "90s")
+                  .succeeds()
+                  .out())
+          .contains("/before");
     }
   }
 }

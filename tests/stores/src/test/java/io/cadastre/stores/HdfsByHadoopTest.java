@@ -33,7 +33,14 @@ class HdfsByHadoopTest {
     try (HdfsStoreFixture store = new HdfsStoreFixture();
         TestMaster master = TestMaster.in(directory).withHttp().start()) {
       store.chmod("", 0777);
-      master.client().mount("/data", store.uri(), MountOptions.DEFAULT.withWritable(true));
+      master
+          .client()
+          .mount(
+              "/data",
+              store.uri(),
+              MountOptions.DEFAULT
+                  .withWritable(true)
+                  .withProperties(HdfsStoreFixture.AS_MOUNTS_USER));
       Configuration configuration = new Configuration();
       // Not the client that the mini cluster has made with its own settings.
       configuration.setBoolean("fs.hdfs.impl.disable.cache", true);

@@ -17,7 +17,7 @@ final class HdfsFailingStore extends HdfsStoreFixture implements FailingStoreFix
 
   @Override
   public Map<String, String> options() {
-    return Map.of("dfs.replication", "1", "hdfs.user", "visitor");
+    return Map.of("dfs.replication", "1", "hdfs.user", "visitor", "hdfs.proxy.user", "false");
   }
 
   @Override

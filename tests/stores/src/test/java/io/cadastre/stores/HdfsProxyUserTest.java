@@ -1,6 +1,7 @@
 package io.cadastre.stores;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.cadastre.client.Answer;
@@ -17,7 +18,10 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.error.RetryAdvice;
 import io.cadastre.core.testing.Waits;
+import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.FormatVersion;
+import io.cadastre.journal.record.Records;
+import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.server.namespace.through.Stops;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.server.transaction.Failpoints;
@@ -108,14 +112,49 @@ class HdfsProxyUserTest {
   }
 
   @Test
-  void withoutTheOptionADirectoryThatItsCreatorCouldNotUseIsRefused() {
+  void aMountIsWritableOnlyOnceItSaysAsWhomItWrites() {
+    MetadataClient admin = master.start().client();
+    MountChanges writable = MountChanges.NONE.withWritable(true);
+    String remedy = "needs the option hdfs.proxy.user";
+    assertThatThrownBy(
+            () -> admin.mount("/m", store.uri(), MountOptions.DEFAULT.withWritable(true)))
+        .hasMessageContaining(remedy);
+    admin.mount("/m", store.uri(), MountOptions.DEFAULT);
+    assertThatThrownBy(() -> admin.updateMount("/m", writable)).hasMessageContaining(remedy);
+
+    admin.updateMount("/m", writable.withSet(HdfsStoreFixture.AS_MOUNTS_USER));
+
+    assertThatThrownBy(
+            () -> admin.updateMount("/m", MountChanges.NONE.withRemove(List.of("hdfs.proxy.user"))))
+        .hasMessageContaining(remedy);
+  }
+
+  @Test
+  void aWritableMountOfAnEarlierReleaseStillWrites() {
+    MetadataClient admin = master.start().client();
+    admin.mount("/m", store.uri(), MountOptions.DEFAULT);
+    try (AppliedView view = master.view()) {
+      PutMount row = view.storedMount(view.mounts().all().iterator().next().mountId());
+      master.journal(List.of(Records.of(row.toBuilder().setWritable(true).build())));
+    }
+    master.restart();
+
+    admin.createDirectory("/m/d");
+
+    assertThat(store.entries("")).containsExactly("d d");
+  }
+
+  @Test
+  void withoutImpersonationADirectoryThatItsCreatorCouldNotUseIsRefused() {
     store.chmod("", 0777);
     MetadataClient admin = master.start().client();
-    MountOptions writable = MountOptions.DEFAULT.withWritable(true);
+    MountOptions writable =
+        MountOptions.DEFAULT.withWritable(true).withProperties(HdfsStoreFixture.AS_MOUNTS_USER);
     String remedy = "hdfs.proxy.user=true";
     assertThat(admin.mount("/m", store.uri(), writable).value().getNotice()).isEmpty();
     admin.unmount("/m");
-    MountOptions ordinary = writable.withProperties(Map.of("hdfs.user", "gateway"));
+    MountOptions ordinary =
+        writable.withProperties(Map.of("hdfs.user", "gateway", "hdfs.proxy.user", "false"));
     assertThat(admin.mount("/m", store.uri(), ordinary).value().getNotice()).contains(remedy);
     admin.updateMount("/m", MountChanges.NONE.withWritable(false));
     assertThat(admin.updateMount("/m", MountChanges.NONE.withWritable(true)).value().getNotice())
@@ -149,7 +188,8 @@ class HdfsProxyUserTest {
     store.chmod("", 0777);
     master.client().createDirectory("/m/private", DirectoryOptions.DEFAULT.withMode(0700));
     MountOptions writable = MountOptions.DEFAULT.withWritable(true);
-    Map<String, String> ordinary = Map.of("hdfs.user", "gateway", "hdfs.events", "true");
+    Map<String, String> ordinary =
+        Map.of("hdfs.user", "gateway", "hdfs.events", "true", "hdfs.proxy.user", "false");
     assertThat(
             check(
                 MountCheckRequest.ofStore(store.uri(), writable.withProperties(ordinary))
@@ -158,7 +198,9 @@ class HdfsProxyUserTest {
     assertThat(
             check(
                 MountCheckRequest.ofStore(
-                        store.uri(), writable.withProperties(Map.of("hdfs.events", "true")))
+                        store.uri(),
+                        writable.withProperties(
+                            Map.of("hdfs.events", "true", "hdfs.proxy.user", "false")))
                     .withTestWrites(true)))
         .allMatch(line -> line.startsWith("OK"));
     assertThat(store.entries("")).containsExactly("private d");

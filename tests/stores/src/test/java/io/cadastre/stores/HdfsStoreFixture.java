@@ -14,6 +14,9 @@ import org.apache.hadoop.fs.permission.FsPermission;
 
 /** A directory of a name node with one data node, changed by Hadoop's client as super-user. */
 class HdfsStoreFixture implements ReadableStore {
+  /** The choice that a writable mount needs. */
+  public static final Map<String, String> AS_MOUNTS_USER = Map.of("hdfs.proxy.user", "false");
+
   private final TestCluster cluster;
   private final boolean ownsCluster;
   private final String root;
@@ -80,6 +83,7 @@ class HdfsStoreFixture implements ReadableStore {
   public Map<String, String> options() {
     Map<String, String> options = new HashMap<>(TestCluster.QUICK_CLOSE);
     options.put("dfs.replication", "1");
+    options.putAll(AS_MOUNTS_USER);
     return options;
   }
 

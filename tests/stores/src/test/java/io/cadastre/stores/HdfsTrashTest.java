@@ -85,7 +85,14 @@ class HdfsTrashTest {
     store.setOwner(new Path(lake, "alice"), "alice", "staff");
     store.create(new Path(lake, "alice/a"), (short) 1).close();
     store.create(new Path(lake, "alice/b"), (short) 1).close();
-    master.client().mount(lake, store.getUri() + lake, MountOptions.DEFAULT.withWritable(true));
+    master
+        .client()
+        .mount(
+            lake,
+            store.getUri() + lake,
+            MountOptions.DEFAULT
+                .withWritable(true)
+                .withProperties(HdfsStoreFixture.AS_MOUNTS_USER));
   }
 
   private <T> T as(String name, Action<T> action) throws Exception {

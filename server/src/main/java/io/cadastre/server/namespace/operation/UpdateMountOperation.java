@@ -40,6 +40,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Changes whether a mount is writable, and its options, or takes the root that is there now for the
@@ -55,6 +56,9 @@ public final class UpdateMountOperation implements Operation {
   private static final String QUEUE = SOURCE_OPTIONS + "queue";
 
   private static final String ENDPOINT = "s3.endpoint";
+
+  /** Without one of these, a writable mount may bypass its store's authorization. */
+  private static final Set<String> CHOICES = Set.of("hdfs.proxy.user", "file.acls.ignore");
 
   /** Decides which keys of a bucket are entries. */
   private static final String HIDE_MARKERS = "s3.hide.folder.markers";
@@ -151,7 +155,9 @@ public final class UpdateMountOperation implements Operation {
         elsewhere
             || asksForEvents()
             || setsInheritance()
-            || (row.getWritable() && !mount.writable());
+            || (row.getWritable()
+                && (!mount.writable()
+                    || CHOICES.stream().anyMatch(name -> changes(mount, options, name))));
     if ((asks || request.getSetOptionsCount() > 0) && !mount.inactive()) {
       return new Plan.ThroughStore(
           new RootLook(context.view().mounts(), mount.mountId(), row, asks, invalidation));

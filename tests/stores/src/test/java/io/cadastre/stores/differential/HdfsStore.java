@@ -43,7 +43,9 @@ final class HdfsStore implements Store {
 
   @Override
   public Map<String, String> mountOptions() {
-    return clientSettings();
+    Map<String, String> options = new HashMap<>(clientSettings());
+    options.put("hdfs.proxy.user", "false");
+    return options;
   }
 
   @Override

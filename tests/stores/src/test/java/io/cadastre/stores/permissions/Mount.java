@@ -41,7 +41,12 @@ final class Mount implements AutoCloseable {
     this.store = store;
     this.root = root;
     sync = ReadOptions.DEFAULT.withSyncIntervalMillis(syncIntervalMillis);
-    admin.mount(MOUNT_POINT, root.toString(), MountOptions.DEFAULT.withWritable(true));
+    Map<String, String> options =
+        store.kind() == Store.Kind.HDFS ? Map.of("hdfs.proxy.user", "false") : Map.of();
+    admin.mount(
+        MOUNT_POINT,
+        root.toString(),
+        MountOptions.DEFAULT.withWritable(true).withProperties(options));
   }
 
   /** The name of the file that an overwrite writes first. */

@@ -87,7 +87,12 @@ final class HdfsConnection implements AutoCloseable {
   }
 
   boolean impersonatesCallers() {
-    return settings.impersonatesCallers();
+    return settings.impersonatesCallers().orElse(false);
+  }
+
+  /** Whether the mount says as whom it changes HDFS. */
+  boolean hasChosenWriter() {
+    return settings.impersonatesCallers().isPresent();
   }
 
   /** Whether requests for this user need no impersonation. Logs in if necessary. */

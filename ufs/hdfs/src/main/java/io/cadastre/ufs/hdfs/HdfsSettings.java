@@ -24,14 +24,15 @@ import org.apache.hadoop.hdfs.client.HdfsClientConfigKeys;
  *
  * @param user who asks, where there is no Kerberos, or who is impersonated, where there is
  * @param principal and keytab: both or none
- * @param impersonatesCallers whether changes are sent as the caller's proxy user
+ * @param impersonatesCallers whether changes are sent as the caller's proxy user; empty if the
+ *     mount's owner has not chosen
  */
 record HdfsSettings(
     Configuration configuration,
     Optional<String> user,
     Optional<String> principal,
     Optional<Path> keytab,
-    boolean impersonatesCallers) {
+    Optional<Boolean> impersonatesCallers) {
   static final String CONF_DIR = "hdfs.conf.dir";
   static final String USER = "hdfs.user";
   static final String PRINCIPAL = "hdfs.kerberos.principal";
@@ -94,7 +95,11 @@ record HdfsSettings(
     }
     HdfsSettings read =
         new HdfsSettings(
-            configuration, settings.option(USER), principal, keytab, settings.flag(PROXY_USER));
+            configuration,
+            settings.option(USER),
+            principal,
+            keytab,
+            settings.option(PROXY_USER).map(given -> settings.flag(PROXY_USER)));
     if (read.usesKerberos() != principal.isPresent()) {
       throw MetadataException.invalid(
           "option " + PRINCIPAL,

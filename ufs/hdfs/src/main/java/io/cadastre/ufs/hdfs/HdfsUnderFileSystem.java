@@ -98,6 +98,13 @@ final class HdfsUnderFileSystem implements UnderFileSystem {
 
   @Override
   public void checkMount(boolean writable, StoreDeadline deadline) {
+    if (writable && !connection.hasChosenWriter()) {
+      throw new UfsException(
+          Kind.REFUSED,
+          "A writable mount of HDFS needs the option hdfs.proxy.user. With true, changes run as"
+              + " the caller, so the NameNode's policies, such as Ranger's, apply. With false, they"
+              + " run as the mount's user, and only modes and ACLs are checked");
+    }
     HdfsFileStatus root;
     try {
       root = tree.look("", deadline);

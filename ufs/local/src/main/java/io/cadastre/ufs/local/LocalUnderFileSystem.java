@@ -127,6 +127,9 @@ final class LocalUnderFileSystem implements UnderFileSystem {
     begin(deadline);
     try {
       new MountCheck(tree.root(), settings.spillDirectory()).check(writable);
+      if (writable && !settings.flag(AclReader.IGNORE)) {
+        MountCheck.refuseHiddenAcls(tree.root());
+      }
     } catch (IOException e) {
       throw StoreErrors.unknown("stat", uriOf(""), e);
     }

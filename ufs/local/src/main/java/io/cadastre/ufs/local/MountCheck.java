@@ -1,8 +1,10 @@
 package io.cadastre.ufs.local;
 
+import io.cadastre.core.file.Libc;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.slf4j.Logger;
@@ -19,6 +21,9 @@ final class MountCheck {
   private static final String IDENTITY = "identity.properties";
 
   private static final String LOG_OF_RAFT = "raft";
+
+  private static final int STICKY = 01000;
+  private static final int OTHERS_WRITE = 02;
 
   private final Path root;
   private final Path ownFiles;
@@ -57,6 +62,40 @@ final class MountCheck {
               + " this one read-only");
     }
     LOG.warn("The mounted directory {} contains the storage of a master", root);
+  }
+
+  /**
+   * A filer that keeps permissions in ACLs that it does not show can report 0777 for everything.
+   * Every user could then rename and delete with the master's rights.
+   *
+   * @throws UfsException REFUSED
+   */
+  static void refuseHiddenAcls(Path root) throws IOException {
+    Path real = root.toRealPath();
+    boolean openToAll = (FileAttributes.of(real).mode() & (STICKY | OTHERS_WRITE)) == OTHERS_WRITE;
+    if (openToAll && !HostDisks.holds(real) && !showsAcls(real)) {
+      throw new UfsException(
+          Kind.REFUSED,
+          root
+              + " is writable by all users, and its file system shows no ACLs, as on a filer that"
+              + " hides them. Use NFSv4 with ACLs, or mount it read-only. If the modes alone decide"
+              + " there, set the option "
+              + AclReader.IGNORE
+              + "=true");
+    }
+  }
+
+  /** An ACL that cannot be read is not hidden: it closes its entry. */
+  private static boolean showsAcls(Path directory) throws IOException {
+    try {
+      // Some NFSv4 clients report a missing POSIX ACL instead of missing support.
+      return Libc.unavailableReason().isPresent()
+          || Libc.attribute(directory, AclReader.NFS4).isPresent()
+          || (!Files.getFileStore(directory).type().equals("nfs4")
+              && Libc.attribute(directory, AclReader.ACCESS).isPresent());
+    } catch (AccessDeniedException e) {
+      return true;
+    }
   }
 
   private boolean holdsStorage(Path real) throws IOException {

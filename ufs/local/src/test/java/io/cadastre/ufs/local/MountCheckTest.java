@@ -2,6 +2,7 @@ package io.cadastre.ufs.local;
 
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsException;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What may be mounted: the mistakes of who asks are told as such, and not as an outage. */
 class MountCheckTest {
   @TempDir Path host;
+  private Map<String, String> options = Map.of();
 
   @BeforeEach
   void storageOfTwoMasters() throws IOException {
@@ -35,7 +37,7 @@ class MountCheckTest {
 
   private void check(String root, boolean writable) {
     UfsSettings settings =
-        UfsSettings.of(Map.of()).withSpillDirectory(host.resolve("masters/one/spill"));
+        UfsSettings.of(options).withSpillDirectory(host.resolve("masters/one/spill"));
     try (UnderFileSystem store =
         new UnderFileSystems().open(host.resolve(root).toString(), settings)) {
       store.checkMount(writable, StoreDeadline.after(Duration.ofSeconds(30)));
@@ -53,6 +55,31 @@ class MountCheckTest {
   void aDirectoryThatIsNotThereIsAMistake() {
     assertRefused("daat", false, Kind.ABSENT);
     assertRefused("file", false, Kind.NOT_A_DIRECTORY);
+  }
+
+  /** Like such a filer, ramfs is no known disk, and has no ACLs. */
+  @Test
+  void aFileSystemThatMayHideAclsBehind0777IsWritableOnlyByChoice() throws Exception {
+    Path filer = Files.createDirectory(host.resolve("filer"));
+    assumeTrue(succeeds("mount", "-t", "ramfs", "none", filer.toString()), "Only root can mount");
+    try {
+      Files.setAttribute(filer, "unix:mode", 0775);
+      check("filer", true);
+      Files.setAttribute(host.resolve("data"), "unix:mode", 0777);
+      check("data", true);
+
+      Files.setAttribute(filer, "unix:mode", 0777);
+      assertRefused("filer", true, Kind.REFUSED);
+      check("filer", false);
+      options = Map.of(AclReader.IGNORE, "true");
+      check("filer", true);
+    } finally {
+      succeeds("umount", "--lazy", filer.toString());
+    }
+  }
+
+  private static boolean succeeds(String... command) throws IOException, InterruptedException {
+    return new ProcessBuilder(command).start().waitFor() == 0;
   }
 
   @Test

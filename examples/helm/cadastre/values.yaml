@@ -51,9 +51,9 @@ tls:
 # certificate, and optionally token and oidc. The Hadoop and Python clients need token or oidc.
 authentication: [certificate, token]
 
-# Scheduled backups are off until you set either `repository` or `existingClaim`.
+# Set either `repository` or `existingClaim`.
 backup:
-  # A URI, such as s3://ops/backups.
+  # A URI, such as s3://ops/backups, or `none` to run without backups.
   repository: ""
   # The options of that store. Give secrets as references, such as `s3.secret.key: env:BACKUP_KEY`.
   options: {}

@@ -7,3 +7,5 @@ config:
   cadastre.security.impersonation.rules: gateway=*
 envFrom:
   - secretRef: {name: store-key}
+backup:
+  repository: s3://ops/backups

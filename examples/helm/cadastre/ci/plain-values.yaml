@@ -2,3 +2,5 @@
 # A cloud role or a pull secret may be attached to the service account `default`.
 serviceAccount:
   create: false
+backup:
+  repository: none

@@ -25,7 +25,10 @@ data:
     # The common name of the certificate {{ .Release.Name }}-admin.
     cadastre.security.superuser=admin
     {{- with .Values.backup }}
-    {{- if or .repository .existingClaim }}
+    {{- if eq .repository "none" }}
+
+    # Backups are off until you set cadastre.master.backup.repository; see docs/operating/backup.md.
+    {{- else }}
 
     cadastre.master.backup.repository={{ include "cadastre.property" (.repository | default "/backups") }}
     cadastre.master.backup.interval={{ .interval }}

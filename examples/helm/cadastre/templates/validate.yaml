@@ -48,9 +48,11 @@
 {{- with .Values.backup }}
   {{- if and .repository .existingClaim }}
     {{- fail "Set either backup.repository or backup.existingClaim, not both." }}
-  {{- else if and .repository (not (contains "://" .repository)) }}
+  {{- else if not (or .repository .existingClaim) }}
+    {{- fail "Set backup.repository to a URI, such as s3://ops/backups, or set backup.existingClaim. To run without backups, set backup.repository to none." }}
+  {{- else if and .repository (ne .repository "none") (not (contains "://" .repository)) }}
     {{- fail "backup.repository must be a URI, such as s3://ops/backups. For a directory, set backup.existingClaim." }}
-  {{- else if and .options (not .repository) }}
+  {{- else if and .options (not (contains "://" .repository)) }}
     {{- fail "backup.options needs backup.repository." }}
   {{- end }}
   {{- range $key, $value := pick .options "s3.access.key.id" "s3.secret.key" "s3.session.token" }}

@@ -25,7 +25,7 @@ import picocli.CommandLine.Command;
           + " s. 7: the leader is serving, but a master is unreachable, stalled, rolled"
           + " back or fetching a snapshot, or a master of another epoch is running. 5: no"
           + " leader is serving within --timeout (default 10 s). Other warnings do not change the exit code.",
-      "After an upgrade, it also says to which release the cluster can still return."
+      "It also says if backups are off and, after an upgrade, to which release the cluster can still return."
     })
 public final class HealthCommand extends ClusterCommand {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -82,6 +82,7 @@ public final class HealthCommand extends ClusterCommand {
                           + TimeText.elapsed(member.getLastContactMillis())
                           + " ago"));
       UpgradeText.lines(asked.getUpgrade()).forEach(output()::line);
+      warnings.backupsOff().ifPresent(output()::line);
       warnings.lines().forEach(line -> output().line("Warning: " + output().name(line)));
     }
     return healthy ? ExitCodes.OK : ExitCodes.PARTIAL;

@@ -2,6 +2,8 @@ package io.cadastre.cli.quorum;
 
 import io.cadastre.client.AdminClient;
 import io.cadastre.core.api.proto.Report;
+import io.cadastre.core.api.proto.ReportLine;
+import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.thread.Threads;
@@ -9,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -20,6 +23,8 @@ final class MasterWarnings {
   private record Warning(String master, String code, String text) {}
 
   private final List<Warning> warnings = new ArrayList<>();
+
+  private final List<String> withoutBackups = new ArrayList<>();
 
   /** Why a master's report is missing, by its name. */
   private final Map<String, String> failures = new LinkedHashMap<>();
@@ -46,9 +51,13 @@ final class MasterWarnings {
 
   private void add(String master, CompletableFuture<Report> report) {
     try {
-      report.join().getLinesList().stream()
-          .filter(line -> line.getSection().equals("warnings"))
-          .forEach(line -> warnings.add(new Warning(master, line.getCode(), line.getValue())));
+      for (ReportLine line : report.join().getLinesList()) {
+        if (line.getSection().equals("warnings")) {
+          warnings.add(new Warning(master, line.getCode(), line.getValue()));
+        } else if (line.getSection().equals("backups") && line.getKey().equals("schedule")) {
+          withoutBackups.add(master);
+        }
+      }
     } catch (CompletionException e) {
       if (!(e.getCause() instanceof MetadataException failure)) {
         throw e;
@@ -70,6 +79,17 @@ final class MasterWarnings {
     return lines;
   }
 
+  /** Names the masters that have no repository. That may be intended, so it is no warning. */
+  Optional<String> backupsOff() {
+    return withoutBackups.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "Backups are off on "
+                + String.join(", ", withoutBackups)
+                + "; to turn them on, set "
+                + ConfigKeys.BACKUP_REPOSITORY);
+  }
+
   Json addTo(Json json) {
     return json.putAll(
             "warnings",
@@ -79,6 +99,7 @@ final class MasterWarnings {
                     .put("master", warning.master())
                     .putIfPresent("code", warning.code())
                     .put("text", warning.text()))
-        .put("warningsUnknown", failures.keySet());
+        .put("warningsUnknown", failures.keySet())
+        .put("backupsOff", withoutBackups);
   }
 }

@@ -160,7 +160,9 @@ public final class BackupShelf {
   /** For people, by name; empty if this master does not lead, or no backups are wanted. */
   public Map<String, String> facts() {
     Map<String, String> facts = new LinkedHashMap<>();
-    if (isWatched()) {
+    if (repositories.configured().uri().isEmpty()) {
+      facts.put("schedule", "off");
+    } else if (isWatched()) {
       facts.put("repository", repositories.configured().uri());
       facts.put(
           "newest confirmed",

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cadastre.core.api.proto.ReportLine;
 import io.cadastre.server.badinput.Shell;
 import io.cadastre.server.testing.TestMaster;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +39,23 @@ class SettingWarningsInHealthTest {
               "\"healthy\":true",
               "{\"master\":\"m1\",\"code\":\"DOUBTFUL_SETTING\",\"text\":\"",
               "\"warningsUnknown\":[]");
+    }
+  }
+
+  @Test
+  void healthSaysThatBackupsAreOffUntilThereIsARepository(@TempDir Path directory)
+      throws IOException {
+    try (TestMaster master = TestMaster.in(directory.resolve("master")).start()) {
+      Shell shell = new Shell(directory, master.address());
+      master.client().exists("/");
+      assertThat(shell.run("health").succeeds().out()).contains("\nBackups are off on m1;");
+      assertThat(shell.run("health", "--json").out()).contains("\"backupsOff\":[\"m1\"]");
+
+      Path repository = Files.createDirectory(directory.resolve("backups"));
+      master.with("cadastre.master.backup.repository", repository.toString()).restart();
+      master.client().exists("/");
+
+      assertThat(shell.run("health").succeeds().out()).doesNotContain("Backups are off");
     }
   }
 }

@@ -14,9 +14,16 @@ import java.util.function.Function;
  * Something that a change has found in its store, and that its own records do not say. Immutable.
  */
 public final class Discovery {
+  private final List<NamespacePath> written;
   private final Function<AppliedView, List<JournalRecord>> records;
 
   private Discovery(Function<AppliedView, List<JournalRecord>> records) {
+    this(List.of(), records);
+  }
+
+  private Discovery(
+      List<NamespacePath> written, Function<AppliedView, List<JournalRecord>> records) {
+    this.written = written;
     this.records = records;
   }
 
@@ -55,6 +62,7 @@ public final class Discovery {
   /** A client has written a file. If its name was excluded meanwhile, the next read removes it. */
   public static Discovery written(MountPoint mount, NamespacePath file) {
     return new Discovery(
+        List.of(file),
         view -> {
           String storePath = file.relativeTo(mount.path());
           List<JournalRecord> records =
@@ -64,6 +72,10 @@ public final class Discovery {
           }
           return records;
         });
+  }
+
+  List<NamespacePath> writtenFiles() {
+    return written;
   }
 
   List<JournalRecord> records(AppliedView view) {

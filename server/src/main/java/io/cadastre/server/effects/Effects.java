@@ -159,6 +159,14 @@ public record Effects(AppliedView view, LongSupplier ids, long nowMillis) {
     return records;
   }
 
+  /** Reports the first and last objects of directories. */
+  public ObjectChanges objects(List<JournalRecord> planned, Conclusion conclusion) {
+    return ObjectChanges.of(
+        view,
+        planned,
+        conclusion.discoveries().stream().flatMap(one -> one.writtenFiles().stream()).toList());
+  }
+
   /** The records for what a change has found, also before its end. */
   public List<JournalRecord> discovered(List<Discovery> discoveries) {
     return discoveries.stream()

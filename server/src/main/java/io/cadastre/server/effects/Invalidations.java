@@ -202,7 +202,7 @@ public final class Invalidations {
     return DirectoryRow.decode(view.get(Family.DIRECTORIES, KeyLayout.id(directoryId)));
   }
 
-  private static NamespacePath pathOf(AppliedView view, long directoryId) {
+  static NamespacePath pathOf(AppliedView view, long directoryId) {
     Deque<String> names = new ArrayDeque<>();
     for (long id = directoryId; id != InodeRow.ROOT_ID; ) {
       DirectoryRow place = place(view, id);

@@ -56,8 +56,13 @@ public final class ImpliedDirectories {
 
   /** Whether a complete file is below a directory. The view must have totals. */
   public static boolean holdsFile(AppliedView view, long directoryId) {
+    return files(view, directoryId) > 0;
+  }
+
+  /** The number of complete files below a directory. The view must have totals. */
+  public static long files(AppliedView view, long directoryId) {
     TotalsRow totals = view.totals(directoryId);
-    return totals.files() > totals.incompleteFiles();
+    return totals.files() - totals.incompleteFiles();
   }
 
   /** Whether a row is a complete file, or has one below it. The view must have totals. */

@@ -82,16 +82,11 @@ final class NamespaceChanges {
         .handle(
             (unused, failure) ->
                 failure == null
-                    ? markers.around(
-                        leadership,
-                        call,
-                        request,
-                        () ->
-                            transactions.runAgainAfterSync(
-                                leadership, call, operation, run::syncAfter))
+                    ? transactions.runAgainAfterSync(leadership, call, operation, run::syncAfter)
                     : transactions.refuse(
                         leadership, call, filter.syncError(caller, paths, failure)))
         .thenCompose(Function.identity())
+        .thenCompose(applied -> markers.after(leadership, call, applied))
         .thenApply(applied -> done(leadership, applied));
   }
 

@@ -36,14 +36,14 @@ public final class IntentJournal {
   /**
    * Settles an intent whose change the store has made.
    *
-   * @param records the actual effect; the response is still the planned one
+   * @param actual the actual effect; the response is still the planned one
    */
-  public void done(Leadership leadership, UnsettledIntent settled, List<JournalRecord> records) {
+  public void done(Leadership leadership, UnsettledIntent settled, Concluded actual) {
     OpenIntent intent = settled.intent();
     PlannedOperation.Builder effect =
         PlannedOperation.newBuilder()
             .setAnswer(intent.getEffect().getAnswer())
-            .addAllRecords(records)
+            .addAllRecords(actual.records())
             .addRecords(Records.closeIntent(intent.getClient(), intent.getSequence()));
     end(leadership, effect.build(), intent.getEffect())
         .whenComplete(
@@ -54,7 +54,10 @@ public final class IntentJournal {
                     .settled(
                         settled,
                         new Applied(
-                            StoredAnswers.done(effect.getAnswer()), index, leadership.term()));
+                            StoredAnswers.done(effect.getAnswer()),
+                            index,
+                            leadership.term(),
+                            actual.belowMarkers()));
               }
               // Otherwise the term has ended, which has released its locks and failed its callers.
             });

@@ -175,7 +175,7 @@ final class IntentRun {
   }
 
   private void execute(CompletableFuture<Void> passed) {
-    List<JournalRecord> effect;
+    Concluded effect;
     try {
       passed.join();
       if (call.remainingMillis() == 0) {
@@ -191,9 +191,7 @@ final class IntentRun {
         start(steps.get());
         return;
       }
-      effect =
-          StoreChangeRunner.concluded(
-              leadership, intent.getEffect().getRecordsList(), change.execute(store));
+      effect = Concluded.of(leadership, intent.getEffect().getRecordsList(), change.execute(store));
     } catch (StoreChange.OutcomeUnknownException e) {
       unknown(e.getMessage(), e.mayArriveUntilNanos());
       return;
@@ -222,8 +220,8 @@ final class IntentRun {
     runner.step();
   }
 
-  private void done(List<JournalRecord> effect) {
-    List<JournalRecord> records = new ArrayList<>(effect);
+  private void done(Concluded effect) {
+    List<JournalRecord> records = new ArrayList<>(effect.records());
     records.add(Records.closeIntent(intent.getClient(), intent.getSequence()));
     tools
         .journal()
@@ -234,17 +232,17 @@ final class IntentRun {
                 outcome.unknown(MetadataExceptions.unwrap(failure));
               } else if (tools.failpoints().isSet(Failpoints.Point.EFFECT_APPLIED)) {
                 // Not on the apply thread, which a test must not hold up.
-                onStoreThread(() -> applied(index));
+                onStoreThread(() -> applied(index, effect));
               } else {
-                applied(index);
+                applied(index, effect);
               }
             });
   }
 
-  private void applied(long index) {
+  private void applied(long index, Concluded effect) {
     tools.failpoints().hit(Failpoints.Point.EFFECT_APPLIED);
     leadership.intents().ended();
-    outcome.done(new Applied(planned.done(), index, leadership.term()));
+    outcome.done(new Applied(planned.done(), index, leadership.term(), effect.belowMarkers()));
   }
 
   /** The caller learns the error only when a retry would find the intent closed. */

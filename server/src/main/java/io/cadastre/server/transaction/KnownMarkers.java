@@ -2,6 +2,10 @@ package io.cadastre.server.transaction;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.cadastre.core.path.NamespacePath;
+import io.cadastre.server.effects.ObjectChanges;
+import java.util.List;
+import java.util.Map;
 
 /**
  * What the leader of one term knows about Cadastre's own markers in buckets, by the id of their
@@ -29,23 +33,27 @@ public final class KnownMarkers {
     states.put(directoryId, state);
   }
 
-  /** The directory has no file, so it probably has a marker, unless more is known. */
-  public void foundEmpty(long directoryId) {
-    states.asMap().putIfAbsent(directoryId, State.POSSIBLE);
+  /**
+   * Notes the result of a change.
+   *
+   * @return the arrivals that may be below a marker
+   */
+  List<NamespacePath> note(ObjectChanges changes) {
+    // The store may have written a marker for the directory.
+    changes.shrunk().forEach(id -> states.asMap().remove(id, State.NONE));
+    changes.filled().forEach(id -> states.asMap().putIfAbsent(id, State.POSSIBLE));
+    return changes.arrivals().entrySet().stream()
+        .filter(one -> one.getValue().stream().anyMatch(above -> mayHaveMarker(above.id())))
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
-  /** The directory has lost an entry, so its store may have written a marker. */
-  public void lostEntry(long directoryId) {
-    states.asMap().remove(directoryId, State.NONE);
-  }
-
-  /** Whether the directory is known to have a marker, or possibly has one. */
-  public boolean mayHaveMarker(long directoryId) {
+  private boolean mayHaveMarker(long directoryId) {
     State state = states.getIfPresent(directoryId);
     return state != null && state != State.NONE;
   }
 
-  /** As {@link #mayHaveMarker}, but true for only one caller, which then deletes the marker. */
+  /** Whether the directory may have a marker. True for only one caller, which then deletes it. */
   public boolean take(long directoryId) {
     State before = states.asMap().replace(directoryId, State.NONE);
     return before != null && before != State.NONE;

@@ -2,8 +2,8 @@ package io.cadastre.server.transaction;
 
 import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.raft.JournalWriter;
-import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PlannedOperation;
 import io.cadastre.server.lock.LockedPaths;
 import java.util.List;
@@ -49,10 +49,10 @@ final class LockedOutcome {
   }
 
   /** Journals the operation with its answer; what becomes of that entry is the outcome. */
-  void journal(Leadership leadership, CallContext call, List<JournalRecord> records, Done done) {
-    PlannedOperation planned = Transactions.planned(call, records, done);
+  void journal(Leadership leadership, CallContext call, Concluded effect, Done done) {
+    PlannedOperation planned = Transactions.planned(call, effect.records(), done);
     try {
-      leadership.writer().submit(new Entry(planned, done));
+      leadership.writer().submit(new Entry(planned, done, effect.belowMarkers()));
     } catch (MetadataException e) {
       failed(e);
     }
@@ -61,10 +61,12 @@ final class LockedOutcome {
   private final class Entry implements JournalWriter.Submission {
     private final PlannedOperation operation;
     private final Done done;
+    private final List<NamespacePath> belowMarkers;
 
-    Entry(PlannedOperation operation, Done done) {
+    Entry(PlannedOperation operation, Done done, List<NamespacePath> belowMarkers) {
       this.operation = operation;
       this.done = done;
+      this.belowMarkers = belowMarkers;
     }
 
     @Override
@@ -74,7 +76,7 @@ final class LockedOutcome {
 
     @Override
     public void applied(long stateIndex, long term) {
-      LockedOutcome.this.done(new Applied(done, stateIndex, term));
+      LockedOutcome.this.done(new Applied(done, stateIndex, term, belowMarkers));
     }
 
     @Override

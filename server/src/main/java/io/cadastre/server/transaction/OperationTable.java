@@ -13,6 +13,7 @@ import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -133,7 +134,8 @@ public final class OperationTable {
       OperationAnswer answer = StoredAnswers.parse(row);
       Done done = StoredAnswers.done(answer);
       checkSame(answer.getUser(), StoredAnswers.requestDigest(answer, done), user, digest);
-      return Optional.of(new Applied(done, answer.getStateIndex(), view.term()).repeated());
+      return Optional.of(
+          new Applied(done, answer.getStateIndex(), view.term(), List.of()).repeated());
     }
     byte[] watermark =
         view.get(Family.OPERATIONS, KeyLayout.operation(id.getClient(), KeyLayout.WATERMARK));

@@ -130,10 +130,7 @@ public final class StepRunner {
   private void end(Conclusion conclusion, String notice, MetadataException error) {
     steps.release();
     OpenIntent intent = stepped.intent();
-    List<JournalRecord> records;
-    try (AppliedView view = leadership.view()) {
-      records = leadership.effects(view).concluded(intent.getEffect().getRecordsList(), conclusion);
-    }
+    Concluded effect = Concluded.of(leadership, intent.getEffect().getRecordsList(), conclusion);
     OperationAnswer answer = intent.getEffect().getAnswer();
     long now = leadership.clock().millis();
     if (stepped.isLengthyAt(now)) {
@@ -147,7 +144,7 @@ public final class StepRunner {
     }
     PlannedOperation.Builder closing =
         PlannedOperation.newBuilder()
-            .addAllRecords(records)
+            .addAllRecords(effect.records())
             .addRecords(Records.closeIntent(intent.getClient(), intent.getSequence()));
     if (error == null) {
       closing.setAnswer(StoredAnswers.withNotice(answer, notice));
@@ -167,9 +164,11 @@ public final class StepRunner {
               if (journal.failpoints().isSet(Failpoints.Point.EFFECT_APPLIED)) {
                 // Not on the apply thread, which a test must not hold up.
                 stores.execute(
-                    intent.getMountId(), user, () -> ended(index, close.getAnswer(), error));
+                    intent.getMountId(),
+                    user,
+                    () -> ended(index, close.getAnswer(), effect, error));
               } else {
-                ended(index, close.getAnswer(), error);
+                ended(index, close.getAnswer(), effect, error);
               }
             });
   }
@@ -184,13 +183,15 @@ public final class StepRunner {
         || error.advice().outcome() == RetryAdvice.Outcome.FAILED;
   }
 
-  private void ended(long index, OperationAnswer answer, MetadataException error) {
+  private void ended(
+      long index, OperationAnswer answer, Concluded effect, MetadataException error) {
     if (error != null) {
       leadership.intents().settledAsFailed(unsettled, index, error);
       return;
     }
     journal.failpoints().hit(Failpoints.Point.EFFECT_APPLIED);
-    Applied applied = new Applied(StoredAnswers.done(answer), index, leadership.term());
+    Applied applied =
+        new Applied(StoredAnswers.done(answer), index, leadership.term(), effect.belowMarkers());
     leadership.intents().settled(unsettled, applied);
   }
 }

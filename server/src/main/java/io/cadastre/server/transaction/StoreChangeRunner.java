@@ -1,11 +1,7 @@
 package io.cadastre.server.transaction;
 
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.proto.JournalRecord;
-import io.cadastre.server.effects.Conclusion;
 import io.cadastre.server.lock.LockedPaths;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,10 +67,10 @@ public final class StoreChangeRunner implements StoreChanges {
   private static void read(
       Leadership leadership, CallContext call, StoreRead change, LockedOutcome outcome) {
     StoreRead.Result result;
-    List<JournalRecord> records;
+    Concluded effect;
     try {
       result = change.read(new StoreCall(leadership, call.deadlineNanos()));
-      records = concluded(leadership, result.effect().records(), result.conclusion());
+      effect = Concluded.of(leadership, result.effect().records(), result.conclusion());
     } catch (MetadataException e) {
       outcome.failed(e);
       return;
@@ -83,14 +79,6 @@ public final class StoreChangeRunner implements StoreChanges {
       LOG.error("Reading a store failed with an internal error: {}", change, e);
       return;
     }
-    outcome.journal(leadership, call, records, result.effect().done());
-  }
-
-  /** Concludes a change to which the store has responded. */
-  static List<JournalRecord> concluded(
-      Leadership leadership, List<JournalRecord> planned, Conclusion conclusion) {
-    try (AppliedView view = leadership.view()) {
-      return leadership.effects(view).concluded(planned, conclusion);
-    }
+    outcome.journal(leadership, call, effect, result.effect().done());
   }
 }

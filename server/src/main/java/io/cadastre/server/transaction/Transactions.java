@@ -284,7 +284,8 @@ public final class Transactions {
         plan = operation.plan(context);
         if (plan instanceof Plan.Nothing nothing) {
           held.close();
-          answer(new Applied(nothing.done(), view.stateIndex(), leadership.term(), false));
+          answer(
+              new Applied(nothing.done(), view.stateIndex(), leadership.term(), false, List.of()));
           return;
         }
       } catch (MetadataException e) {
@@ -317,7 +318,7 @@ public final class Transactions {
         held.close();
       } else if (plan instanceof Plan.Commit commit) {
         new LockedOutcome(held, attempt.outcome)
-            .journal(leadership, call, commit.records(), commit.done());
+            .journal(leadership, call, new Concluded(commit.records(), List.of()), commit.done());
       } else if (plan instanceof Plan.ThroughStore through) {
         throughStore(through.change(), held);
       }

@@ -23,15 +23,14 @@ import io.cadastre.server.mount.Exclusions;
 import io.cadastre.server.mount.KeptDirectories;
 import io.cadastre.server.mount.NameStates;
 import io.cadastre.server.mount.StoreKinds;
-import io.cadastre.server.namespace.upkeep.IntentSettler;
 import io.cadastre.server.sync.compare.MergeJoin;
 import io.cadastre.server.sync.freshness.MarkBuffer;
 import io.cadastre.server.sync.freshness.Marks;
 import io.cadastre.server.sync.ledger.Ledger;
 import io.cadastre.server.sync.pool.SyncPool;
 import io.cadastre.server.sync.queue.SyncQueue;
+import io.cadastre.server.transaction.Concluded;
 import io.cadastre.server.transaction.StepRunner;
-import io.cadastre.server.transaction.StoreChangeRunner;
 import io.cadastre.ufs.spi.UnderFileSystem;
 
 /** Each decision of sync, and of the end of a change, has one owner. */
@@ -111,13 +110,9 @@ class ArchitectureTest {
       noClasses()
           .that(
               DescribedPredicate.not(
-                  belongToAnyOf(
-                      StoreChangeRunner.class,
-                      IntentSettler.class,
-                      StepRunner.class,
-                      Effects.class)))
+                  belongToAnyOf(Concluded.class, StepRunner.class, Effects.class)))
           .should()
-          .callMethodWhere(calls(Effects.class, "concluded|discovered"));
+          .callMethodWhere(calls(Effects.class, "concluded|objects|discovered"));
 
   @ArchTest
   static final ArchRule THE_SIDE_OF_A_STORE_REPORTS_ONLY_FACTS =

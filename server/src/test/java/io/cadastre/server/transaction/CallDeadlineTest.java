@@ -136,7 +136,7 @@ class CallDeadlineTest {
     leader.leadership.inFlight().sweep(soon);
     assertThat(Errors.of(begun)).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
     assertThat(leader.handles()).isPositive();
-    stores.get(0).complete(new Applied(Done.getDefaultInstance(), 1, 1));
+    stores.get(0).complete(new Applied(Done.getDefaultInstance(), 1, 1, List.of()));
     assertThat(leader.handles()).isZero();
   }
 

@@ -12,6 +12,7 @@ import io.cadastre.server.lock.LockSettings;
 import io.cadastre.server.lock.LockTable;
 import io.cadastre.server.lock.LockedPaths;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicReference;
@@ -47,7 +48,7 @@ class LockedOutcomeTest {
 
   @Test
   void whoeverIsAnsweredFindsThePathsFree() {
-    Applied applied = new Applied(Done.getDefaultInstance(), 7, 1);
+    Applied applied = new Applied(Done.getDefaultInstance(), 7, 1, List.of());
     outcome.done(applied);
     assertThat(answer).isCompletedWithValue(applied);
     assertThat(lockedAtAnswer).hasValue(false);

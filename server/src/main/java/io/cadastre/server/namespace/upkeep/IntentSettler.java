@@ -5,13 +5,13 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.server.admission.User;
 import io.cadastre.server.effects.Conclusion;
 import io.cadastre.server.effects.Ending;
 import io.cadastre.server.namespace.through.Finding;
 import io.cadastre.server.namespace.through.IntentResolver;
+import io.cadastre.server.transaction.Concluded;
 import io.cadastre.server.transaction.IntentJournal;
 import io.cadastre.server.transaction.LeaderTask;
 import io.cadastre.server.transaction.Leadership;
@@ -133,7 +133,7 @@ public final class IntentSettler implements LeaderTask {
           "Resolved a change with an unknown outcome; the store applied it: {} {}",
           intent.getKind(),
           intent.getPathsList());
-      journal.done(leadership, unsettled, records(leadership, intent, done.conclusion()));
+      journal.done(leadership, unsettled, concluded(leadership, intent, done.conclusion()));
     } else if (finding instanceof Finding.NotDone) {
       LOG.info(
           "Resolved a change with an unknown outcome; the store did not apply it: {} {}",
@@ -165,7 +165,7 @@ public final class IntentSettler implements LeaderTask {
     journal.notDone(
         leadership,
         unsettled,
-        records(leadership, intent, givenUp.conclusion()),
+        concluded(leadership, intent, givenUp.conclusion()).records(),
         new MetadataException(
                 ErrorCode.OUTCOME_UNKNOWN,
                 "The store may have applied all or part of the change; check the path before you"
@@ -173,10 +173,8 @@ public final class IntentSettler implements LeaderTask {
             .with(ErrorInfos.GIVEN_UP, givenUp.reason()));
   }
 
-  private static List<JournalRecord> records(
+  private static Concluded concluded(
       Leadership leadership, OpenIntent intent, Conclusion conclusion) {
-    try (AppliedView view = leadership.view()) {
-      return leadership.effects(view).concluded(intent.getEffect().getRecordsList(), conclusion);
-    }
+    return Concluded.of(leadership, intent.getEffect().getRecordsList(), conclusion);
   }
 }

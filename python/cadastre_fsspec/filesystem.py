@@ -29,6 +29,7 @@ from .drivers.buckets import BucketSettings
 from .drivers.kinds import is_s3
 from .drivers.stores import Drivers
 from .errors import logging_refusals
+from .files.directories import is_for_files
 from .files.layered import LayeredFile
 from .files.newfile import NewCompressedFile, NewFile, NewTextFile
 from .files.reading import Reader
@@ -87,14 +88,16 @@ class CadastreFileSystem(MetadataMethods):
 
     def mkdir(self, path: PathLike, create_parents: bool = True, exist_ok: bool = False, mode: int = 0o777, **kwargs: Any) -> None:
         """UPath always passes a `mode`. Its default chooses nothing, so a directory in a bucket inherits its mode."""
-        name = normalize(path)
         chosen = {} if mode == 0o777 else {"mode": f"{mode & ~_UMASK:04o}", "unmaskedMode": f"{mode:04o}"}
+        self._make_directory(normalize(path), create_parents, exist_ok, is_for_files(), **chosen)
+
+    def _make_directory(self, name: str, create_parents: bool, exist_ok: bool, for_files: bool, **chosen: str) -> None:
         # The change looks a new name up in the store, so only a loaded entry needs a check of its own.
         taken = not exist_ok and self._namespace.may_be_loaded(name) and self._is_taken(name)
         try:
-            taken = taken or not self._namespace.create("mkdir", name, create_parents, **chosen)["changed"]
+            taken = taken or not self._namespace.create("mkdir", name, create_parents, forFiles=for_files, **chosen)["changed"]
         except FileExistsError:
-            if not (exist_ok and self.isdir(path)):
+            if not (exist_ok and self.isdir(name)):
                 raise
         if taken and not exist_ok:
             raise FileExistsError(f"File exists: {name}")
@@ -299,7 +302,7 @@ class CadastreFileSystem(MetadataMethods):
 
     def put_file(self, lpath: PathLike, rpath: PathLike, callback: Any = None, mode: str = "overwrite", **kwargs: Any) -> None:
         if os.path.isdir(lpath):
-            self.makedirs(rpath, exist_ok=True)
+            self._make_directory(normalize(rpath), create_parents=True, exist_ok=True, for_files=True)
             return
         with self._one_logged_call("put_file"), self._copier.upload(local(lpath), normalize(rpath)) as source:
             self._uploads.put(source, normalize(rpath), callback or NoOpCallback(), self._to_write(mode, kwargs))
@@ -372,7 +375,7 @@ class CadastreFileSystem(MetadataMethods):
 
         with self._one_call():
             if not self._if_file(normalize(path1), copy):
-                self.makedirs(path2, exist_ok=True)
+                self._make_directory(normalize(path2), create_parents=True, exist_ok=True, for_files=True)
 
     def _pair_own(self, method: str, sources: AnyPaths, targets: AnyPaths, recursive: bool, maxdepth: Optional[int]) -> Pairs:
         self._find_trees(sources, recursive)

@@ -58,7 +58,7 @@ def fs(options: dict[str, Any]) -> CadastreFileSystem:
 
 def new_place(fs: CadastreFileSystem, mount: str) -> Place:
     path = f"{mount}/{uuid.uuid4().hex}"
-    fs.mkdir(path)
+    fs._namespace.create("mkdir", path, forFiles=True)
     store, store_path = fsspec.core.url_to_fs(fs.info(path)["storeUri"], use_listings_cache=False,
                                               **fs.storage_options.get("store_options", {}).get("s3", {}))
     return Place(path, store, store_path)

@@ -193,6 +193,24 @@ def test_a_private_file_that_moves_onto_an_object_never_has_its_mode(
 
 
 @pytest.mark.s3
+def test_only_a_directory_that_the_program_has_made_outlasts_its_files(
+        fs: CadastreFileSystem, bucket: Place, tmp_path: Path) -> None:
+    (tmp_path / "sub").mkdir()
+    (tmp_path / "sub/f").write_text("f")
+    fs.mkdir(bucket.path + "/inbox")
+    fs.mkdirs(bucket.path + "/outbox", exist_ok=True)
+    fs.mkdir(bucket.path + "/table/day=1")
+    fs.pipe({f"{bucket.path}/{name}/f": b"f" for name in ("inbox", "outbox", "table/day=1")})
+    fs.put(str(tmp_path), bucket.path + "/copy", recursive=True)
+    fs.get_mapper(bucket.path + "/array")["0/f"] = b"f"
+
+    for name in ("inbox/f", "outbox/f", "table/day=1/f", "copy/sub/f", "array/0/f"):
+        bucket.store.rm_file(f"{bucket.store_path}/{name}")
+
+    assert fs.ls(bucket.path, detail=False, refresh=True) == [bucket.path + "/inbox", bucket.path + "/outbox"]
+
+
+@pytest.mark.s3
 def test_a_multipart_upload_is_published_or_aborted(fs: CadastreFileSystem, bucket: Place, s3_calls: S3Calls) -> None:
     name = bucket.path + "/a"
     fs.pipe_file(name, bytes(PART + 1), block_size=PART)

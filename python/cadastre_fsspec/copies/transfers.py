@@ -231,7 +231,7 @@ class Mover:
         except FileNotFoundError:
             if not self._namespace.kind(source):
                 raise
-            self._namespace.create("mkdir", posixpath.dirname(target))
+            self._namespace.create("mkdir", posixpath.dirname(target), forFiles=True)
         self._namespace.change("rename", source=source, destination=target, overwrite=self._overwrite)
 
     def _move_in_steps(self, source: str, target: str) -> None:
@@ -254,7 +254,7 @@ class Mover:
         children = [child["name"] for child in self._namespace.children(source, fresh=True) if is_listed(child)]
         pairs = [(child, posixpath.join(target, posixpath.basename(child))) for child in children]
         plan = self._copier.check(pairs, moving=True)  # A link among them may lead to its own target.
-        created = self._namespace.create("mkdir", target, mode="0700")["changed"]
+        created = self._namespace.create("mkdir", target, mode="0700", forFiles=True)["changed"]
         if created:  # A repeated move finds the directory, and leaves its attributes alone.
             keep_xattrs(self._namespace, directory, target, plan.mounts.find_uri(target) or "")
             inherit_in_cluster(self._namespace, target, directory, filling=True)

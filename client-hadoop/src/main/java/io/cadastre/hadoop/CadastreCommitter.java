@@ -1,6 +1,7 @@
 package io.cadastre.hadoop;
 
 import io.cadastre.hadoop.commit.Job;
+import io.cadastre.hadoop.write.ForFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
@@ -65,7 +66,7 @@ public final class CadastreCommitter extends FileOutputCommitter {
         dead.get().abort();
       }
     }
-    getOutputPath().getFileSystem(configuration).mkdirs(getOutputPath());
+    getOutputPath().getFileSystem(configuration).mkdirs(getOutputPath(), new ForFiles());
     job.begin();
   }
 

@@ -20,6 +20,7 @@ import io.cadastre.hadoop.store.StoreTokens;
 import io.cadastre.hadoop.store.Stores;
 import io.cadastre.hadoop.write.ClusterSide;
 import io.cadastre.hadoop.write.Copies;
+import io.cadastre.hadoop.write.ForFiles;
 import io.cadastre.hadoop.write.NewFile;
 import io.cadastre.hadoop.write.Transfer;
 import io.cadastre.hadoop.write.Transfer.End;
@@ -579,6 +580,7 @@ public final class CadastreFileSystem extends FileSystem {
   @Override
   public boolean mkdirs(Path path, FsPermission permission) throws IOException {
     FsPermission mode = masked(permission == null ? FsPermission.getDirDefault() : permission);
+    boolean forFiles = permission instanceof ForFiles;
     call(
         path,
         name -> {
@@ -586,7 +588,10 @@ public final class CadastreFileSystem extends FileSystem {
           trashRoots.beforeMkdirs(qualified(path));
           Map<String, Object> done =
               cluster.verifyingConflict(
-                  name, () -> cluster.create("mkdir", mode, "path", name, "parents", true));
+                  name,
+                  () ->
+                      cluster.create(
+                          "mkdir", mode, "path", name, "parents", true, "forFiles", forFiles));
           cluster.savings().ofMkdirs(name, Boolean.TRUE.equals(done.get("changed")));
           return done;
         });

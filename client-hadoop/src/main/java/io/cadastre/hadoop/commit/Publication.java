@@ -84,7 +84,10 @@ final class Publication {
   private void mkdirs(List<String> names) throws IOException {
     FsPermission mode = FsCreateModes.applyUMask(FsPermission.getDirDefault(), umask);
     Parallel.each(
-        names, name -> cluster.create("mkdir", mode, "path", output + "/" + name, "parents", true));
+        names,
+        name ->
+            cluster.create(
+                "mkdir", mode, "path", output + "/" + name, "parents", true, "forFiles", true));
   }
 
   /** Sorts the files, so that those of a batch share their lookups. */

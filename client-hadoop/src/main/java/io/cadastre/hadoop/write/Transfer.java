@@ -148,7 +148,7 @@ public final class Transfer {
       return;
     }
     boolean takesAfterSource = kind == Kind.MOVE && !to.side.has(target);
-    if (!to.files.mkdirs(target)) {
+    if (!to.files.mkdirs(target, new ForFiles())) {
       throw new IOException("Cannot create the directory " + target);
     } else if (takesAfterSource) {
       Copies.limitToSource(from.side, source, to.side, target, Collections.emptyList());

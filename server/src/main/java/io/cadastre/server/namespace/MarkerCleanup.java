@@ -19,10 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes Cadastre's marker of a directory when a change gives that directory its first object.
- * Some readers, such as s3fs, take a marker for a file. The deletion follows the change as an
- * operation of its own, before the response. If it fails, the marker stays, and the change still
- * succeeds. Thread-safe.
+ * Deletes Cadastre's marker of a directory when a change gives that directory its first object,
+ * unless that marker is lasting. Some readers, such as s3fs, take a marker for a file. The deletion
+ * follows the change as an operation of its own, before the response. If it fails, the marker
+ * stays, and the change still succeeds. Thread-safe.
  */
 final class MarkerCleanup {
   private static final Logger LOG = LoggerFactory.getLogger(MarkerCleanup.class);

@@ -19,7 +19,13 @@ public final class KnownMarkers {
   public enum State {
     NONE,
     POSSIBLE,
-    WRITTEN
+    WRITTEN,
+    /** It has a marker that stays beside its files. */
+    LASTING;
+
+    private static boolean mayGiveWay(State state) {
+      return state == POSSIBLE || state == WRITTEN;
+    }
   }
 
   private final Cache<Long, State> states =
@@ -49,13 +55,12 @@ public final class KnownMarkers {
   }
 
   private boolean mayHaveMarker(long directoryId) {
-    State state = states.getIfPresent(directoryId);
-    return state != null && state != State.NONE;
+    return State.mayGiveWay(states.getIfPresent(directoryId));
   }
 
-  /** Whether the directory may have a marker. True for only one caller, which then deletes it. */
+  /** Whether the directory may have a marker to delete. True for only one caller. */
   public boolean take(long directoryId) {
-    State before = states.asMap().replace(directoryId, State.NONE);
-    return before != null && before != State.NONE;
+    State before = states.getIfPresent(directoryId);
+    return State.mayGiveWay(before) && states.asMap().replace(directoryId, before, State.NONE);
   }
 }

@@ -79,6 +79,8 @@ class RequestParityTest {
           List.of("CreateDirectory.unmasked_mode", "CreateFile.unmasked_mode"),
           "only a master that forwards a call sets it",
           List.of("Caller.origin", "CheckMount.follower"),
+          "only the Hadoop and Python clients send them, beside the contents that they write",
+          List.of("CreateDirectory.for_files"),
           "only a master sets it, for a webhook",
           List.of("CallRequest.push_events"),
           "only the globs of Hadoop and Python, and a feed's own sync, skip what a store refuses",

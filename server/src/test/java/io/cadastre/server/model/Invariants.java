@@ -72,7 +72,7 @@ final class Invariants {
     CLOSED("No sequence of a user's calls lets that user read bytes that were closed to them."),
     DIRECTORIES(
         "A directory stays until it is deleted, unless it exists only for an upload that fails."),
-    MARKERS("A directory of a bucket that has a file has no marker of Cadastre's."),
+    MARKERS("A directory of a bucket that has a file has a marker exactly if a user has made it."),
     WRITERS("A new file belongs to its writer, even if a sync finds it before its commit."),
     FEED(
         "A consumer of a feed equals the namespace, with no change missed, repeated or reordered."),

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Only an empty directory of a bucket has a marker, and what it costs to create one. */
+/** Which directories of a bucket have a marker, and what it costs to create one. */
 class S3MarkersTest extends AbstractMountedBucketTest {
   private static final FileOptions UPLOAD =
       FileOptions.DEFAULT.withParents(true).withOverwrite(true);
@@ -84,11 +84,11 @@ class S3MarkersTest extends AbstractMountedBucketTest {
    * These two requests are the price of the guarantee that the bucket has an acknowledged mkdir.
    */
   @Test
-  void aMkdirIsInTheBucketUntilItsFirstFileReplacesTheMarker() {
+  void aPartitionIsInTheBucketUntilItsFirstFileReplacesTheMarker() {
     master.caching();
     start("t/other");
-    client.createDirectory("/m/t/first");
-    upload("t/first/f");
+    client.createDirectory("/m/t/day=0", PARENTS);
+    upload("t/day=0/f");
     recordRequests();
 
     client.createDirectory("/m/t/day=1/hour=1", PARENTS);
@@ -102,7 +102,57 @@ class S3MarkersTest extends AbstractMountedBucketTest {
             "GET t/day=1/hour=1/f",
             "GET t/day=1/hour=1/f",
             "DELETE t/day=1/hour=1/");
-    assertThat(keys()).containsExactly("t/day=1/hour=1/f", "t/first/f", "t/other");
+    assertThat(keys()).containsExactly("t/day=0/f", "t/day=1/hour=1/f", "t/other");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"inbox, true", "a/inbox, true", "env=prod, false"})
+  void aDirectoryThatAUserHasMadeOutlastsItsLastFile(String directory, boolean parents) {
+    start("other");
+    client.createDirectory("/m/" + directory, PARENTS.withParents(parents).withMode(0777));
+    recordRequests();
+    upload(directory + "/f");
+    assertThat(requests).allMatch(request -> request.startsWith("GET "));
+
+    bucket.remove(directory + "/f");
+    master.restart();
+    client = master.client();
+    upload(directory + "/g");
+    bucket.remove(directory + "/g");
+
+    assertThat(client.getStatus("/m/" + directory).value().getMode()).isEqualTo(0777);
+    bucket.remove(directory + "/");
+    assertThat(exists("/m/" + directory)).isFalse();
+  }
+
+  @Test
+  void aMadeDirectoryKeepsItsMarkerThroughRenamesAndDeletesOfItsFiles() {
+    start("other");
+    client.createDirectory("/m/a/inbox", PARENTS);
+    upload("a/inbox/f");
+    client.delete("/m/a/inbox/f", DeleteOptions.DEFAULT);
+    upload("a/inbox/g");
+
+    client.rename("/m/a", "/m/b", false);
+    assertThat(keys()).containsExactly("b/inbox/", "b/inbox/g", "other");
+
+    deleteTree("/m/b");
+    assertThat(keys()).containsExactly("other");
+  }
+
+  /** The store remembers its young markers, and deletes them without a check. */
+  @Test
+  void aMadeDirectoryKeepsItsMarkerWhereAnotherMarkerHasJustBeen() {
+    start("d/old", "other");
+    client.delete("/m/d/old", DeleteOptions.DEFAULT);
+    client.delete("/m/d", DeleteOptions.DEFAULT);
+    client.createDirectory("/m/d");
+    client.delete("/m/d", DeleteOptions.DEFAULT.withCadastreOnly(true));
+
+    assertThat(exists("/m/d")).isTrue();
+    upload("d/f");
+
+    assertThat(keys()).containsExactly("d/", "d/f", "other");
   }
 
   /** The upload's own lookup finds the object, and only then is it loaded. */
@@ -149,44 +199,44 @@ class S3MarkersTest extends AbstractMountedBucketTest {
   void theMarkersOfOtherProgramsStay() {
     bucket.write("plain/", new byte[0]);
     start();
-    client.createDirectory("/m/changed");
-    bucket.write("changed/", new byte[0], Map.of("x-amz-meta-mode", "493"));
+    client.createDirectory("/m/changed=1", PARENTS);
+    bucket.write("changed=1/", new byte[0], Map.of("x-amz-meta-mode", "493"));
     master.restart();
     client = master.client();
 
     upload("plain/f");
-    upload("changed/f");
+    upload("changed=1/f");
 
-    assertThat(keys()).containsExactly("changed/", "changed/f", "plain/", "plain/f");
+    assertThat(keys()).containsExactly("changed=1/", "changed=1/f", "plain/", "plain/f");
   }
 
   @Test
   void aStoreThatMayBeAFileSystemKeepsItsMarkers() {
     options.put("s3.ranges", "off");
     start("other");
-    client.createDirectory("/m/d");
+    client.createDirectory("/m/d=1", PARENTS);
 
-    upload("d/f");
+    upload("d=1/f");
 
-    assertThat(keys()).containsExactly("d/", "d/f", "other");
+    assertThat(keys()).containsExactly("d=1/", "d=1/f", "other");
   }
 
   @Test
   void aCommitSucceedsIfTheMarkerCannotBeDeleted() {
     start("other");
-    client.createDirectory("/m/d");
-    bucket.faults().denyDelete("d/");
+    client.createDirectory("/m/d=1", PARENTS);
+    bucket.faults().denyDelete("d=1/");
 
-    upload("d/f");
+    upload("d=1/f");
 
-    assertThat(keys()).containsExactly("d/", "d/f", "other");
-    assertThat(exists("/m/d/f")).isTrue();
+    assertThat(keys()).containsExactly("d=1/", "d=1/f", "other");
+    assertThat(exists("/m/d=1/f")).isTrue();
   }
 
   @Test
   void aCommitDeletesTheMarkerAfterAFailoverAndASync() {
-    start("other");
-    client.createDirectory("/m/d");
+    start("d/old", "other");
+    client.delete("/m/d/old", DeleteOptions.DEFAULT);
     client.createFile("/m/d/f", UPLOAD);
     master.restart();
     client = master.client();

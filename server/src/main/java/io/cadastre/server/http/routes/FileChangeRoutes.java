@@ -59,6 +59,11 @@ final class FileChangeRoutes {
                 "parents",
                 "Creates missing parent directories, and succeeds if the directory already exists.",
                 CreateDirectory.Builder::setParents)
+            .flag(
+                "forFiles",
+                "The directory is only for files that the caller is about to write. In a bucket,"
+                    + " the first of them replaces its marker.",
+                CreateDirectory.Builder::setForFiles)
             .mode("mode", MODE, CreateDirectory.Builder::setMode)
             .mode("unmaskedMode", UNMASKED_MODE, CreateDirectory.Builder::setUnmaskedMode)
             .map("xattrs", XATTRS, (request, xattrs) -> request.addAllXattrs(xattrs(xattrs)));

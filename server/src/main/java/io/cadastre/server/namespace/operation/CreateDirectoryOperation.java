@@ -27,10 +27,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** `mkdir`, with or without missing parents. */
+/**
+ * `mkdir`, with or without missing parents. In a bucket, the directory's marker is
+ * <em>lasting</em>: it keeps the directory when another program deletes the last file. The marker
+ * of a job's directory gives way to the first file instead, because s3fs would list it among the
+ * job's files.
+ */
 public final class CreateDirectoryOperation implements Operation {
   private final NamespacePath path;
   private final boolean parents;
+  private final boolean lasting;
   private final RequestedMode mode;
   private final List<Xattr> xattrs;
   private final PathResolver resolver;
@@ -41,6 +47,7 @@ public final class CreateDirectoryOperation implements Operation {
       CreateDirectory request, PathResolver resolver, StoreAccess stores) {
     this.path = NamespacePath.of(request.getPath());
     this.parents = request.getParents();
+    this.lasting = !request.getForFiles() && !(parents && isPartition(path));
     this.mode =
         RequestedMode.DIRECTORY.orRequested(
             request.hasMode(),
@@ -50,6 +57,11 @@ public final class CreateDirectoryOperation implements Operation {
     this.xattrs = NewInode.checkXattrs(request.getXattrsList());
     this.resolver = resolver;
     this.stores = stores;
+  }
+
+  /** Engines create each partition, such as {@code day=1}, with the call that users have too. */
+  private static boolean isPartition(NamespacePath path) {
+    return !path.isRoot() && path.name().indexOf('=') > 0;
   }
 
   @Override
@@ -97,7 +109,8 @@ public final class CreateDirectoryOperation implements Operation {
               made.parentId(),
               KeptDirectories.created(context.view(), mount, directory),
               mode,
-              parents));
+              parents,
+              lasting));
     }
     List<JournalRecord> records = new ArrayList<>(made.records());
     records.add(NewInode.create(context, made.parentId(), path.name(), directory));
@@ -114,7 +127,7 @@ public final class CreateDirectoryOperation implements Operation {
         .mounts()
         .resolve(path)
         .filter(on -> on.mount().writable() && mayWrite(context.caller(), resolution))
-        .flatMap(on -> stores.keepDirectory(context, on, resolution))
+        .flatMap(on -> stores.keepDirectory(context, on, resolution, lasting))
         .<Plan>map(Plan.ThroughStore::new)
         .orElseGet(() -> new Plan.Nothing(Done.newBuilder().setInodeId(resolution.id()).build()));
   }

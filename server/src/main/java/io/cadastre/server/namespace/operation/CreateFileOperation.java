@@ -151,7 +151,8 @@ public final class CreateFileOperation implements Operation {
               made.parentId(),
               file,
               mode,
-              parents));
+              parents,
+              false));
     }
     List<JournalRecord> records = new ArrayList<>(made.records());
     records.add(NewInode.create(context, made.parentId(), path.name(), file));

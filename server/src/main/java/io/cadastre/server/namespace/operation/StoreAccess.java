@@ -24,6 +24,7 @@ public interface StoreAccess {
    * Makes the missing directories above a path, and the directory itself unless `target` is a file.
    *
    * @param withParents whether the caller has asked for missing parents
+   * @param lasting whether the directory keeps its marker in a bucket, also beside files
    */
   StoreChange create(
       PlanContext context,
@@ -33,7 +34,8 @@ public interface StoreAccess {
       long parentId,
       InodeBody target,
       RequestedMode mode,
-      boolean withParents);
+      boolean withParents,
+      boolean lasting);
 
   /** Whether the store publishes a file whole, when its upload ends, over whatever is there. */
   boolean isObjectStore(MountResolution mount);
@@ -80,10 +82,11 @@ public interface StoreAccess {
   /**
    * Gives an existing directory a marker, so that it outlasts the uploads for which it exists.
    *
+   * @param lasting as for {@link #create}
    * @return empty if the directory does not depend on uploads
    */
   Optional<StoreChange> keepDirectory(
-      PlanContext context, MountResolution mount, Resolution directory);
+      PlanContext context, MountResolution mount, Resolution directory, boolean lasting);
 
   /**
    * Deletes Cadastre's markers of these directories.

@@ -20,7 +20,6 @@ import io.cadastre.server.effects.IntentKind;
 import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.mount.StoreKinds;
 import io.cadastre.server.namespace.operation.RequestedMode;
-import io.cadastre.server.transaction.KnownMarkers;
 import io.cadastre.server.transaction.PlanContext;
 import io.cadastre.server.transaction.StoreCall;
 import io.cadastre.server.transaction.StoreChange;
@@ -55,6 +54,7 @@ final class CreateChange implements StoreWrite {
   private final boolean file;
   private final boolean overwrite;
   private final boolean mayReplace;
+  private final boolean lasting;
   private final boolean known;
   private final boolean withParents;
   private final List<String> directories = new ArrayList<>();
@@ -73,6 +73,7 @@ final class CreateChange implements StoreWrite {
    * @param target empty for an upload that may replace a file, and gets no entry yet
    * @param own the records of the path itself
    * @param mayReplace whether the store may have a file at the path
+   * @param lasting whether the marker of the target stays beside its files
    */
   CreateChange(
       MountedFileSystems mounted,
@@ -84,6 +85,7 @@ final class CreateChange implements StoreWrite {
       RequestedMode mode,
       List<JournalRecord> own,
       boolean mayReplace,
+      boolean lasting,
       Set<Long> ownersDenied,
       PlanContext context) {
     this.caller = context.caller();
@@ -95,6 +97,7 @@ final class CreateChange implements StoreWrite {
     this.file = target.filter(body -> body.getKind() == InodeKind.DIRECTORY).isEmpty();
     this.overwrite = target.isEmpty();
     this.mayReplace = mayReplace;
+    this.lasting = lasting;
     this.known = resolution.exists();
     this.ownersDenied = ownersDenied;
     this.targetId = target.map(InodeBody::getId).orElse(0L);
@@ -200,14 +203,11 @@ final class CreateChange implements StoreWrite {
   private Conclusion createImplied(FencedStore store, NewDirectories chain) {
     List<Discovery> recreated = chain.check(store, withParents, records);
     if (!file) {
-      // The directory may get its marker although the request fails.
-      store.markers().set(targetId, KnownMarkers.State.POSSIBLE);
       try {
-        store.createMarker(mount.relativePath());
+        store.createMarker(mount.relativePath(), targetId, lasting);
       } catch (UfsException e) {
         throw store.failure(error(e, path));
       }
-      store.markers().set(targetId, KnownMarkers.State.WRITTEN);
     }
     return Conclusion.of(Ending.CONFIRMED).and(recreated);
   }

@@ -109,15 +109,39 @@ final class FencedStore {
     send(deadline -> store.createDirectories(paths, deadline));
   }
 
-  void createMarker(String path) {
-    send(deadline -> store.createMarker(path, deadline));
+  /**
+   * Writes the marker of a mkdir.
+   *
+   * @param lasting whether the marker stays beside the directory's files
+   */
+  void createMarker(String path, long directoryId, boolean lasting) {
+    // The directory may get its marker although the request fails.
+    markers().set(directoryId, KnownMarkers.State.POSSIBLE);
+    if (lasting) {
+      send(deadline -> store.createLastingMarker(path, deadline));
+    } else {
+      send(deadline -> store.createMarker(path, deadline));
+    }
+    markers().set(directoryId, lasting ? KnownMarkers.State.LASTING : KnownMarkers.State.WRITTEN);
   }
 
   /** Gives a directory a marker, unless it has one. That is no visible change. */
   void keepDirectory(String path) {
+    keep(() -> send(deadline -> store.createMarker(path, deadline)));
+  }
+
+  /** As {@link #keepDirectory(String)}, for the mkdir of a known directory. */
+  void keepDirectory(String path, long directoryId, boolean lasting) {
+    if (!markers().is(directoryId, KnownMarkers.State.WRITTEN)
+        && !markers().is(directoryId, KnownMarkers.State.LASTING)) {
+      keep(() -> createMarker(path, directoryId, lasting));
+    }
+  }
+
+  private void keep(Runnable createMarker) {
     boolean before = changed;
     try {
-      createMarker(path);
+      createMarker.run();
     } catch (UfsException e) {
       if (e.kind() != UfsException.Kind.EXISTS) {
         throw e;

@@ -21,7 +21,6 @@ import io.cadastre.server.namespace.operation.RequestedMode;
 import io.cadastre.server.namespace.operation.StoreAccess;
 import io.cadastre.server.namespace.operation.StoreAccess.RenameRecords;
 import io.cadastre.server.transaction.Inspection;
-import io.cadastre.server.transaction.KnownMarkers;
 import io.cadastre.server.transaction.PlanContext;
 import io.cadastre.server.transaction.StoreChange;
 import io.cadastre.ufs.spi.PermissionRules;
@@ -58,7 +57,8 @@ public final class StoreChangePlanner implements StoreAccess {
       long parentId,
       InodeBody target,
       RequestedMode mode,
-      boolean withParents) {
+      boolean withParents,
+      boolean lasting) {
     if (target.getKind() == InodeKind.DIRECTORY) {
       bare.createDirectory(mount.mount());
     }
@@ -75,6 +75,7 @@ public final class StoreChangePlanner implements StoreAccess {
             mode,
             List.of(created),
             false,
+            lasting,
             ownersDenied,
             context)
         .orRead();
@@ -118,6 +119,7 @@ public final class StoreChangePlanner implements StoreAccess {
             RequestedMode.FILE,
             lease,
             mayReplaceUnknown || file.exists(),
+            false,
             ownersDenied,
             context)
         .orRead();
@@ -152,7 +154,7 @@ public final class StoreChangePlanner implements StoreAccess {
 
   @Override
   public Optional<StoreChange> keepDirectory(
-      PlanContext context, MountResolution mount, Resolution directory) {
+      PlanContext context, MountResolution mount, Resolution directory, boolean lasting) {
     NamespacePath path = directory.path();
     long id = directory.id();
     if (mount.relativePath().isEmpty()
@@ -166,13 +168,7 @@ public final class StoreChangePlanner implements StoreAccess {
             mount.mount(),
             List.of(path),
             List.of(mount.relativePath()),
-            store -> {
-              if (!store.markers().is(id, KnownMarkers.State.WRITTEN)) {
-                store.markers().set(id, KnownMarkers.State.POSSIBLE);
-                store.keepDirectory(mount.relativePath());
-                store.markers().set(id, KnownMarkers.State.WRITTEN);
-              }
-            },
+            store -> store.keepDirectory(mount.relativePath(), id, lasting),
             Done.newBuilder().setInodeId(id).build()));
   }
 

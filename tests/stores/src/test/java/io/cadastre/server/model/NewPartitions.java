@@ -12,6 +12,7 @@ import io.cadastre.ufs.s3.MemoryBucket;
 import io.cadastre.ufs.spi.UfsPath;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,14 +21,15 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Uploads files into new directories of a bucket, between mkdirs, aborts, deletes, renames, syncs
- * and failovers. After each step, the bucket must have exactly the lasting directories, and markers
- * only where it has no file. The namespace must also have the parents of open uploads.
+ * Uploads files into new directories of a bucket, between mkdirs, aborts, deletes, renames, syncs,
+ * failovers and the deletes of another program. After each step, the bucket must have exactly the
+ * lasting directories, and beside files only the markers of those that a user has made. The
+ * namespace must also have the parents of open uploads.
  */
 final class NewPartitions {
   private static final int STEPS = 40;
   private static final List<String> DIRECTORIES =
-      List.of("t", "t/a", "t/a/x", "t/b", "t/b-c", "u/a");
+      List.of("t", "t/a", "t/a/x", "t/b", "t/b-c", "t/d=1", "u/a");
   private static final List<String> NAMES = List.of("0.f", "1.f", "2.f");
 
   private enum Upload {
@@ -46,6 +48,9 @@ final class NewPartitions {
   /** The directories that were asked for, or have had a file. */
   private final Set<String> lasting = new TreeSet<>();
 
+  /** The directories that a user has made, which outlast their files. */
+  private final Set<String> made = new TreeSet<>();
+
   private final Map<String, Upload> open = new TreeMap<>();
 
   NewPartitions(World world, Dice dice, RandomFaults faults, MemoryBucket bucket, String prefix) {
@@ -59,7 +64,7 @@ final class NewPartitions {
   void run() {
     files.add("kept");
     for (int step = 0; step < STEPS; step++) {
-      switch (dice.below(16)) {
+      switch (dice.below(18)) {
         case 0, 1 -> mkdir(dice.from(DIRECTORIES));
         case 2, 3, 4, 5 -> begin();
         case 6, 7, 8, 9 -> anyOf(open.keySet()).forEach(this::commit);
@@ -67,6 +72,7 @@ final class NewPartitions {
         case 11, 12 -> emptyDirectory();
         case 13 -> anyOf(files).stream().filter(file -> file.contains("/")).forEach(this::rename);
         case 14 -> anyOf(lasting).forEach(this::deleteTree);
+        case 15, 16 -> anyOf(files).forEach(this::deleteOutside);
         default -> failOver();
       }
       checkBucket();
@@ -109,7 +115,13 @@ final class NewPartitions {
 
   private void mkdir(String directory) {
     world.history.note("mkdir " + directory);
+    boolean hadMarker = keys().contains(directory + "/");
     world.client.createDirectory(at(directory), DirectoryOptions.DEFAULT.withParents(true));
+    // An existing directory gets a marker only while an upload is open below it.
+    boolean marked = !hadMarker && keys().contains(directory + "/");
+    if (!directory.contains("=") && (marked || !lasting.contains(directory))) {
+      made.add(directory);
+    }
     lasting.addAll(ancestors(List.of(directory + "/")));
   }
 
@@ -190,6 +202,26 @@ final class NewPartitions {
       world.client.delete(at(directory), DeleteOptions.DEFAULT.withRecursive(true));
       files.removeIf(file -> BucketCall.covers(directory, file));
       lasting.removeIf(other -> BucketCall.covers(directory, other));
+      made.retainAll(lasting);
+    }
+  }
+
+  /** Leaves out the last key above an open upload, whose directory then goes as in the bucket. */
+  private void deleteOutside(String file) {
+    Set<String> remaining = ancestors(keys().stream().filter(key -> !key.equals(file)).toList());
+    Set<String> vanishing = ancestors(List.of(file));
+    vanishing.removeAll(remaining);
+    if (file.contains("/")
+        && !open.containsKey(file)
+        && Collections.disjoint(vanishing, ancestors(open.keySet()))) {
+      world.history.note("another program deletes " + file);
+      bucket.remove(prefix + file);
+      files.remove(file);
+      lasting.removeAll(vanishing);
+      lasting.addAll(made);
+      world.client.invalidate(List.of(at("")), true);
+      checkNamespace();
+      list("", ListOptions.DEFAULT.withRecursive(true));
     }
   }
 
@@ -200,19 +232,23 @@ final class NewPartitions {
     }
   }
 
+  private List<String> keys() {
+    return bucket.objects(prefix).keySet().stream()
+        .map(key -> key.substring(prefix.length()))
+        .toList();
+  }
+
   private void checkBucket() {
-    List<String> keys =
-        bucket.objects(prefix).keySet().stream()
-            .map(key -> key.substring(prefix.length()))
-            .toList();
+    List<String> keys = keys();
     world.invariants.check(
         Invariant.DIRECTORIES,
         ancestors(keys).equals(lasting),
         "the bucket has " + keys + ", and the directories are " + lasting);
     world.invariants.check(
         Invariant.MARKERS,
-        ancestors(files).stream().noneMatch(directory -> keys.contains(directory + "/")),
-        "the bucket has " + keys);
+        ancestors(files).stream()
+            .allMatch(directory -> keys.contains(directory + "/") == made.contains(directory)),
+        "the bucket has " + keys + ", and users have made " + made);
   }
 
   /** Reads one directory, which may exist only for an upload, or all of them. */

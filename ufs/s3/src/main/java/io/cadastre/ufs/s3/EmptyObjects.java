@@ -9,12 +9,17 @@ import io.cadastre.ufs.spi.UfsPath;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.function.Consumer;
 
 /** Creates empty files, and the markers of directories. Thread-safe. */
 record EmptyObjects(
     S3Bucket bucket, ChangeChecks checks, DisputedChange disputed, RequestThreads threads) {
+  /** Any metadata besides the stamp keeps a marker: see {@link StampedObject#isOwnMarker}. */
+  private static final String LASTING = ObjectHeaders.USER_METADATA + "cadastre-lasting";
+
   void createFile(String path, StoreDeadline deadline) {
     check(List.of(path), deadline);
     create(path, bucket.keyOf(path), deadline);
@@ -23,6 +28,21 @@ record EmptyObjects(
   void createMarker(String path, StoreDeadline deadline) {
     checks.refuseRoot(path, "create");
     create(path, bucket.directoryKey(path), deadline);
+  }
+
+  void createLastingMarker(String path, StoreDeadline deadline) {
+    checks.refuseRoot(path, "create");
+    String key = bucket.directoryKey(path);
+    bucket.ownMarkers().forget(key);
+    create(
+        path,
+        key,
+        stamp ->
+            bucket
+                .directories()
+                .createMarker(
+                    key, Map.of(RequestStamp.HEADER, stamp.value(), LASTING, "true"), deadline),
+        deadline);
   }
 
   /** See {@link io.cadastre.ufs.spi.UnderFileSystem#createDirectories}. */
@@ -63,9 +83,13 @@ record EmptyObjects(
   }
 
   private void create(String path, String key, StoreDeadline deadline) {
+    create(path, key, stamp -> bucket.create(key, stamp, deadline), deadline);
+  }
+
+  private void create(String path, String key, Consumer<RequestStamp> put, StoreDeadline deadline) {
     RequestStamp stamp = RequestStamp.next();
     try {
-      bucket.create(key, stamp, deadline);
+      put.accept(stamp);
     } catch (UfsException e) {
       if (!S3Errors.isDisputed(e)) {
         throw e;

@@ -55,6 +55,13 @@ final class OwnMarkers {
     }
   }
 
+  /** Call it before the key gets a marker that must stay. */
+  void forget(String key) {
+    synchronized (recent) {
+      recent.remove(key);
+    }
+  }
+
   /**
    * Returns the markers with these keys that may be deleted.
    *

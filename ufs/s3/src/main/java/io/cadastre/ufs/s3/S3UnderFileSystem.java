@@ -165,6 +165,11 @@ final class S3UnderFileSystem extends ObjectUnderFileSystem {
   }
 
   @Override
+  public void createLastingMarker(String path, StoreDeadline deadline) {
+    empty.createLastingMarker(path, deadline);
+  }
+
+  @Override
   public void deleteMarkers(List<String> paths, StoreDeadline deadline) {
     paths.forEach(path -> checks.refuseRoot(path, "delete the marker of"));
     List<String> keys =

@@ -161,6 +161,11 @@ abstract class ForwardingUnderFileSystem implements UnderFileSystem {
   }
 
   @Override
+  public void createLastingMarker(String path, StoreDeadline deadline) {
+    mutate("create_directory", deadline, () -> store.createLastingMarker(path, deadline));
+  }
+
+  @Override
   public void deleteMarkers(List<String> paths, StoreDeadline deadline) {
     mutate("delete", deadline, () -> store.deleteMarkers(paths, deadline));
   }

@@ -258,6 +258,14 @@ public interface UnderFileSystem extends AutoCloseable {
   }
 
   /**
+   * As {@link #createMarker}, for a marker that {@link #deleteMarkers} leaves alone, and that a
+   * rename moves.
+   */
+  default void createLastingMarker(String path, StoreDeadline deadline) {
+    createMarker(path, deadline);
+  }
+
+  /**
    * Deletes the markers that Cadastre has written for these directories, each of which has another
    * key. Markers of other programs stay, and so does any marker in doubt.
    *

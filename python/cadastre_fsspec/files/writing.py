@@ -233,7 +233,7 @@ class Writer:
                     raise
             return self._create(path, path, exclusive, original)
         if original and not is_public(original) and self._namespace.kind(path) == "file":
-            # An object at its final key would have the old file's permissions until its commit.
+            # If this writer dies, an object at its final key may stay with the old file's owner.
             return self._draft_beside(path, exclusive, original)
         call = self._namespace.calls.running()
         begun: Optional[Draft] = call.values.get(BATCH, {}).pop(path, None) if call and not original else None

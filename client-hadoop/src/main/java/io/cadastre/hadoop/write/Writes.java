@@ -44,7 +44,7 @@ public final class Writes {
             .tryRefresh(path)
             .filter(old -> old.isCompleteFile() && old.isInObjectStore())
             .isPresent()) {
-      // An object at its final key would have the old file's permissions until its commit.
+      // If this writer dies, an object at its final key may stay with the old file's owner.
       return replace(path, wish, new FileAlreadyExistsException("File exists: " + path));
     }
     try {

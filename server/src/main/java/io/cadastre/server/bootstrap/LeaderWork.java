@@ -67,6 +67,7 @@ final class LeaderWork {
             configuration.get(ConfigKeys.FILE_INCOMPLETE_SCAN_INTERVAL).toMillis(),
             ufs.deadline().plus(configuration.get(ConfigKeys.LOCK_TIMEOUT)).toNanos()),
         new LeaseExpirer(
+            syncs.sync(),
             configuration.get(ConfigKeys.FILE_INCOMPLETE_TTL).toMillis(),
             configuration.get(ConfigKeys.FILE_INCOMPLETE_SCAN_INTERVAL).toMillis()),
         new KeyLeaseExpirer(KeyLimits.LEASE_TTL),

@@ -118,7 +118,7 @@ public final class LeaseWriters {
     // A key lease is renewed, so its writer is alive. But it may be older than a private upload.
     return newest(view, entry)
         .filter(writer -> loaded.getKind() != InodeKind.DIRECTORY)
-        .filter(writer -> ofKey.isEmpty() || (writer.mode() & Permissions.READ) == 0)
+        .filter(writer -> ofKey.isEmpty() || isPrivate(writer))
         .map(
             writer ->
                 loaded.toBuilder()
@@ -126,6 +126,36 @@ public final class LeaseWriters {
                     .setMode(loaded.getMode() & writer.mode())
                     .build())
         .orElseGet(() -> ofKey.isEmpty() ? loaded : loaded.toBuilder().setOwner(ofKey).build());
+  }
+
+  /**
+   * Whether the newest upload to a path is closed to other users. If it ends without a commit, a
+   * sync must precede that, which gives its object those permissions.
+   */
+  public static boolean isPrivate(AppliedView view, NamespacePath file) {
+    List<Writer> writers = WriteLeases.row(view, file).named();
+    return !writers.isEmpty() && isPrivate(writers.get(writers.size() - 1));
+  }
+
+  private static boolean isPrivate(Writer writer) {
+    return (writer.mode() & Permissions.READ) == 0;
+  }
+
+  /**
+   * Closes a known file whose object a private upload may have replaced, so that the object stays
+   * private without a commit. The writer takes over only a file that every user could read.
+   */
+  public static InodeBody replaced(AppliedView view, Resolution file, InodeBody old) {
+    return newest(view, file)
+        .filter(writer -> isPrivate(writer) && old.getKind() == InodeKind.FILE)
+        .map(
+            writer ->
+                old.toBuilder()
+                    .setOwner(
+                        (old.getMode() & Permissions.READ) == 0 ? old.getOwner() : writer.user())
+                    .setMode(old.getMode() & writer.mode())
+                    .build())
+        .orElse(old);
   }
 
   private static boolean mayRead(Caller caller, Resolution file, Writer writer) {

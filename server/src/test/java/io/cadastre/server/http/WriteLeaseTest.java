@@ -189,11 +189,11 @@ class WriteLeaseTest {
     start();
     post("create", "t/d/new");
     assertThat(bytes("/")).isEqualTo(2);
-    new LeaseExpirer(3_600_000, 1).runOnce(master.leadership());
+    new LeaseExpirer(null, 3_600_000, 1).runOnce(master.leadership());
     assertThat(leases()).isEqualTo(1);
     bucket.write("t/d/new", 10);
 
-    new LeaseExpirer(0, 1).runOnce(master.leadership());
+    new LeaseExpirer(null, 0, 1).runOnce(master.leadership());
 
     assertThat(leases()).isZero();
     assertThat(bytes("/")).isEqualTo(22);

@@ -1,15 +1,19 @@
 package io.cadastre.stores;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.cadastre.client.AttributeChanges;
 import io.cadastre.client.BucketKeys;
 import io.cadastre.client.CallerIdentity;
 import io.cadastre.client.DeleteOptions;
+import io.cadastre.client.FileOptions;
 import io.cadastre.client.KeyLease;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.testing.ManualTimeSource;
+import io.cadastre.journal.apply.AppliedView;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -39,9 +43,13 @@ class S3CommitRightsTest extends AbstractMountedBucketTest {
   }
 
   private void commitWithMode() throws Exception {
-    String body = "{\"path\":\"" + FILE + "\",\"overwrite\":true,\"mode\":\"0666\"}";
+    overwriteAsBob("complete", "\"mode\":\"0666\"");
+  }
+
+  private void overwriteAsBob(String route, String members) throws Exception {
+    String body = "{\"path\":\"" + FILE + "\",\"overwrite\":true," + members + "}";
     HttpRequest request =
-        HttpRequest.newBuilder(master.httpAddress().resolve("/v1/complete"))
+        HttpRequest.newBuilder(master.httpAddress().resolve("/v1/" + route))
             .headers("Cadastre-User", "bob", "Content-Type", "application/json")
             .POST(HttpRequest.BodyPublishers.ofString(body))
             .build();
@@ -74,6 +82,39 @@ class S3CommitRightsTest extends AbstractMountedBucketTest {
     commitWithMode();
 
     assertThat(access(FILE)).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"f, true", "new, true", "f, false"})
+  void theObjectOfADeadWriterStaysPrivateAfterItsLease(String name, boolean written) {
+    ManualTimeSource time = new ManualTimeSource(System.currentTimeMillis());
+    master.withClusterTime(time).with("cadastre.master.file.incomplete.scan.interval", "1s");
+    share(0777, 0644);
+    bob.createFile("/m/s/" + name, FileOptions.DEFAULT.withOverwrite(true).withMode(0600));
+    if (written) {
+      write("s/" + name, "private");
+    }
+
+    time.advance(Duration.ofHours(25));
+    await()
+        .until(
+            () -> {
+              try (AppliedView view = master.view()) {
+                return view.leaseCount() == 0;
+              }
+            });
+
+    assertThat(access("/m/s/" + name)).isEqualTo(written ? "bob 600" : "alice 644");
+  }
+
+  @Test
+  void theUmaskOfAWriterDoesNotCloseTheFileThatItReplaces() throws Exception {
+    master.withHttp();
+    share(0777, 0644);
+    overwriteAsBob("create", "\"mode\":\"0600\",\"unmaskedMode\":\"0666\"");
+    write("s/f", "other bytes");
+
+    assertThat(access(FILE)).isEqualTo("alice 644");
   }
 
   @Test

@@ -89,7 +89,7 @@ class S3KeyLeasesTest extends AbstractKeysTest {
     expired.end().join();
     leasedPut(keys, "f");
     client.completeFile("/m/f", CompleteOptions.DEFAULT.withOverwrite(true));
-    new LeaseExpirer(0, 1).runOnce(master.leadership());
+    new LeaseExpirer(null, 0, 1).runOnce(master.leadership());
     slow.renew().join();
     assertThat(outcome("")).isEqualTo(Outcome.WRITING);
     assertThat(keys.checkRead("f").join()).isEmpty();

@@ -6,11 +6,14 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.server.access.Caller;
 import io.cadastre.server.access.Permissions;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.cache.DirectoryEntry;
+import io.cadastre.server.effects.LeaseWriters;
 import io.cadastre.server.effects.WriteLeases;
 import io.cadastre.server.lock.LockRequest;
+import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.Plan;
 import io.cadastre.server.transaction.PlanContext;
@@ -19,7 +22,7 @@ import java.util.List;
 /**
  * Ends the write lease of an upload that will never publish its object. Only the writer can know
  * that, so nothing else ends a lease early, not even a delete of its directory. It needs the rights
- * that beginning the upload needs, and sends no request to the store.
+ * that beginning the upload needs, and looks up only the key of a private upload.
  */
 public final class AbortUploadOperation implements Operation {
   private final NamespacePath path;
@@ -34,6 +37,13 @@ public final class AbortUploadOperation implements Operation {
   @Override
   public List<NamespacePath> comparedFirst() {
     return List.of();
+  }
+
+  @Override
+  public List<NamespacePath> comparedFirst(Leadership leadership, Caller caller) {
+    try (AppliedView view = leadership.view()) {
+      return LeaseWriters.isPrivate(view, path) ? List.of(path) : List.of();
+    }
   }
 
   @Override

@@ -53,10 +53,10 @@ final class CommitRights {
     this.mount = mount;
     this.file = file;
     Resolution found = HiddenEntries.follow(context.view(), file, caller);
-    this.earlier = found.exists() ? Optional.of(found.body()) : unloaded();
+    this.earlier = found.exists() ? Optional.of(known(found.body())) : unloaded();
     this.leasedSince = LeaseWriters.heldSince(context.view(), file, caller);
     if (found.exists()) {
-      DeleteOperation.checkMayRemove(context, file.path(), found.parent(), earlier.get());
+      DeleteOperation.checkMayRemove(context, file.path(), found.parent(), found.body());
     } else if (leasedSince.isEmpty() && wouldGainAccess()) {
       throw new MetadataException(
               ErrorCode.OUT_OF_SYNC,
@@ -67,6 +67,13 @@ final class CommitRights {
           .with("path", file.path())
           .with(ErrorInfos.STALE, file.path());
     }
+  }
+
+  /** The object may already be another user's private upload. */
+  private InodeBody known(InodeBody entry) {
+    return LeaseWriters.ofAnother(context.view(), file, caller).isPresent()
+        ? LeaseWriters.replaced(context.view(), file, entry)
+        : entry;
   }
 
   /** If two files can be at the path, one that is closed to the caller decides. */

@@ -165,13 +165,16 @@ public final class CreateFileOperation implements Operation {
       DeleteOperation.checkMayRemove(context, path, file.parent(), file.body());
     }
     ParentDirectories.Made made = ParentDirectories.make(context, file, parents);
+    // A replaced file keeps its mode, whatever the writer's umask is.
+    boolean keepsMode = file.exists() && mode.unmasked() == RequestedMode.FILE.unmasked();
+    int leased = keepsMode ? NewInode.FILE_MODE : mode.mode();
     return new Plan.ThroughStore(
         stores.prepareUpload(
             context,
             mount,
             file,
             made.records(),
-            WriteLeases.begin(context.view(), file, context.caller(), mode.mode()),
+            WriteLeases.begin(context.view(), file, context.caller(), leased),
             !syncPostponed || mayReplaceUnknown(mount.mount(), file, context.caller())));
   }
 }

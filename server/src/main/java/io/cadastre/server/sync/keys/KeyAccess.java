@@ -48,18 +48,21 @@ public record KeyAccess(AppliedView view, PathResolver resolver, Caller caller) 
     NamespacePath path = key.entry();
     Resolution known = resolve(path);
     Resolution found = HiddenEntries.follow(view, known, caller);
-    if (key.isFile() && found.exists() && !found.isDirectory() && found.path().equals(path)) {
+    boolean isFile =
+        key.isFile() && found.exists() && !found.isDirectory() && found.path().equals(path);
+    if (isFile) {
       Permissions.check(caller, path, InodeAccess.of(found.body()), Permissions.READ);
-      return Optional.of(known).filter(Resolution::exists);
+    } else {
+      checkInherited(key, found);
+      RetainedAttributes.checkRead(view, known, path, !key.isFile(), caller);
     }
-    checkInherited(key, found);
-    RetainedAttributes.checkRead(view, known, path, !key.isFile(), caller);
+    // The object of an upload is readable before its commit, also in the place of a known file.
     if (key.isFile() && WriteLeases.isHeld(view, path)) {
       LeaseWriters.ofAnother(view, known, caller)
           .ifPresent(
               upload -> Permissions.check(caller, path, InodeAccess.of(upload), Permissions.READ));
     }
-    return Optional.empty();
+    return Optional.of(known).filter(file -> isFile && file.exists());
   }
 
   /** A write or delete needs the permissions of an upload that replaces a file. */

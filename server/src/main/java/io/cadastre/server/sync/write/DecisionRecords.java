@@ -132,6 +132,9 @@ final class DecisionRecords {
       InodeBody body =
           new ContentVersions(context.stores())
               .updated(view, pending.path(), row, merged.body(), update.status());
+      if (!holds(pending).ownership() && WriteLeases.isHeld(view, pending.path())) {
+        body = replaced(view, pending, body);
+      }
       byte[] changed =
           InodeRow.withBody(
               row,
@@ -274,6 +277,13 @@ final class DecisionRecords {
     return context
         .resolve(view, pending.path())
         .map(entry -> LeaseWriters.claimed(view, entry, body))
+        .orElse(body);
+  }
+
+  private InodeBody replaced(AppliedView view, Pending pending, InodeBody body) {
+    return context
+        .resolve(view, pending.path())
+        .map(entry -> LeaseWriters.replaced(view, entry, body))
         .orElse(body);
   }
 

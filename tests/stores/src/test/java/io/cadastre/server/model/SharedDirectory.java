@@ -89,12 +89,17 @@ final class SharedDirectory {
     sync();
     checkObjects();
     uploadBesideListing();
-    uploadPrivately();
+    uploadPrivately("s/private");
+    writeForeign("s/public");
+    sync();
+    if (dice.chance(50)) {
+      world.client.setAttributes(at("s/public"), AttributeChanges.NONE.owner(BOB));
+    }
+    uploadPrivately("s/public");
   }
 
-  /** Bob tries to claim a name before and while Alice uploads a private file to it. */
-  private void uploadPrivately() {
-    String key = "s/private";
+  /** Bob tries to claim a name before and while Alice uploads a private file to it. She dies. */
+  private void uploadPrivately(String key) {
     claimAsBob(at(key));
     CreateFile.Builder create = CreateFile.newBuilder().setPath(at(key)).setOverwrite(true);
     boolean begun = call(ALICE, CallRequest.newBuilder().setCreateFile(create.setMode(0600)));
@@ -104,7 +109,18 @@ final class SharedDirectory {
     closed.add((long) writes);
     claimAsBob(at(key));
     checkObjects();
-    sync();
+    switch (dice.below(3)) {
+      case 0 -> sync();
+      case 1 ->
+          call(
+              ALICE,
+              CallRequest.newBuilder().setAbortUpload(AbortUpload.newBuilder().setPath(at(key))));
+      default ->
+          call(
+              BOB,
+              CallRequest.newBuilder()
+                  .setRename(Rename.newBuilder().setSource(at(key)).setDestination(at(key + "2"))));
+    }
     checkObjects();
   }
 

@@ -3,7 +3,6 @@ package io.cadastre.server.effects;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PutSyncMark;
@@ -89,16 +88,15 @@ public final class EvidenceRule {
   public static boolean isEndedByMarker(
       AppliedView view, Resolution file, NamespacePath mountPoint, UfsStatus status) {
     long begun = InodeRow.changeIndex(file.row());
-    return view.formatLevel() >= FormatVersion.ENDED_FILES
-        && file.directories().stream()
-            .skip(mountPoint.depth())
-            .filter(above -> SyncRow.of(view, above.id()).evidence().subtreeIndex() > begun)
-            .map(above -> view.get(Family.CHILDREN, KeyLayout.child(above.id(), MARKER)))
-            .anyMatch(
-                marker ->
-                    marker != null
-                        && !InodeRow.body(marker).getIncomplete()
-                        && InodeRow.mtimeMillis(marker) >= status.mtimeMillis());
+    return file.directories().stream()
+        .skip(mountPoint.depth())
+        .filter(above -> SyncRow.of(view, above.id()).evidence().subtreeIndex() > begun)
+        .map(above -> view.get(Family.CHILDREN, KeyLayout.child(above.id(), MARKER)))
+        .anyMatch(
+            marker ->
+                marker != null
+                    && !InodeRow.body(marker).getIncomplete()
+                    && InodeRow.mtimeMillis(marker) >= status.mtimeMillis());
   }
 
   /** Whether a new marker in this directory may end files that a sync has already passed. */

@@ -18,7 +18,7 @@ public enum NameState {
    * or for the upload of its first file.
    */
   KEPT,
-  /** A file that a client is writing. No sync compares it. */
+  /** A file that a client is writing. A sync changes it only if the store has a finished one. */
   INCOMPLETE,
   /** The store has it, and the namespace cannot hold it. */
   SKIPPED

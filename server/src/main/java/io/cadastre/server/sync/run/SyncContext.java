@@ -4,6 +4,7 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.effects.EvidenceRule;
 import io.cadastre.server.lock.LockRequest;
@@ -164,13 +165,21 @@ public record SyncContext(
     }
   }
 
-  /** See {@link EvidenceRule#isEndedByMarker}. */
+  /**
+   * Whether to complete an incomplete file that the store has. An object appears only when its
+   * upload has ended. For other files, see {@link EvidenceRule#isEndedByMarker}.
+   */
   public boolean isEnded(SyncTarget directory, UfsStatus file) {
     NamespacePath root = directory.mount().path();
     try (AppliedView view = leadership.view()) {
-      return resolve(view, directory.path().child(file.name()))
-          .filter(found -> found.exists() && EvidenceRule.isEndedByMarker(view, found, root, file))
-          .isPresent();
+      return view.formatLevel() >= FormatVersion.ENDED_FILES
+          && resolve(view, directory.path().child(file.name()))
+              .filter(Resolution::exists)
+              .filter(
+                  found ->
+                      directory.mount().isBucket()
+                          || EvidenceRule.isEndedByMarker(view, found, root, file))
+              .isPresent();
     }
   }
 

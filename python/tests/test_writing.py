@@ -192,6 +192,18 @@ def test_a_private_file_that_moves_onto_an_object_never_has_its_mode(
     assert (files_in(fs, bucket), fs.info(target)["mode"]) == ({"public": "secret"}, "0600")
 
 
+def test_the_entry_of_an_idle_writer_hides_only_its_own_file(fs: CadastreFileSystem, local: Place) -> None:
+    stored = Path(local.store_path)
+    with fs.open(local.path + "/a", "xb"):
+        (stored / "a").write_text("half")
+        assert fs.ls(local.path, refresh=True) == []
+
+        (stored / "b").write_text("whole")
+        (stored / "b").replace(stored / "a")
+
+        assert files_in(fs, local) == {"a": "whole"}
+
+
 @pytest.mark.s3
 def test_only_a_directory_that_the_program_has_made_outlasts_its_files(
         fs: CadastreFileSystem, bucket: Place, tmp_path: Path) -> None:

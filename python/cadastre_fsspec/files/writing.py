@@ -71,7 +71,11 @@ class Draft:
     def open_local(self) -> IO[bytes]:
         descriptor = create_local(local_path(self.uri), private=bool(self._original))
         self._local_file, self._stored = os.fstat(descriptor), True
-        return open(descriptor, "wb")
+        file = open(descriptor, "wb")
+        if not self.temporary:  # If this writer dies, its entry must not hide a file that replaces this one.
+            with suppress(OSError, NoAnswer):  # `publish` reports what is wrong.
+                self._namespace.change("complete", path=self._path, id=self._id, opened=True)
+        return file
 
     def opened_by_driver(self) -> None:
         """Call this before the first byte is written."""

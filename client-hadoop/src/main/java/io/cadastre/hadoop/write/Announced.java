@@ -67,6 +67,16 @@ final class Announced {
         storeUri.substring(0, storeUri.lastIndexOf('/'))
             + destination.substring(destination.lastIndexOf('/'));
     path = destination;
+    opened();
+  }
+
+  /** Tells the cluster that the store has the writer's file, so that it hides no later one. */
+  void opened() {
+    try {
+      cluster.change("complete", "path", path, "id", id, "opened", true);
+    } catch (IOException e) {
+      // The write can succeed without that, and its completion reports what is wrong.
+    }
   }
 
   /** Completes the entry, if it is still this writer's. */

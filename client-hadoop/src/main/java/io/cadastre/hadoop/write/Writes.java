@@ -49,7 +49,11 @@ public final class Writes {
     }
     try {
       Announced file = Announced.at(cluster, path, wish, wish.overwrite);
-      return open(file, wish, wish.overwrite);
+      Write write = open(file, wish, wish.overwrite);
+      if (!isObject(file)) {
+        file.opened();
+      }
+      return write;
     } catch (Refusal e) {
       if (!e.is("ALREADY_EXISTS")) {
         throw e;
@@ -105,6 +109,10 @@ public final class Writes {
     return replaced.limit(inherited.mode, inherited) == inherited.mode;
   }
 
+  private boolean isObject(Announced file) throws IOException {
+    return cluster.kinds().isObjectStore(file.storeUri()) || !file.hasEntry();
+  }
+
   private Write open(Announced file, NewFile.Wish wish, boolean overwrite) throws IOException {
     try {
       if (file.storeUri().isEmpty()) {
@@ -116,7 +124,7 @@ public final class Writes {
       }
       FileSystem store = stores.of(place);
       Write write =
-          cluster.kinds().isObjectStore(file.storeUri()) || !file.hasEntry()
+          isObject(file)
               ? new ObjectWrite(cluster, file, store, place, wish, overwrite)
               : new FileWrite(file, store, place, wish);
       return wish.isNarrowed(file.inheritsAcl()) ? widenedAtTheEnd(write, file, wish) : write;

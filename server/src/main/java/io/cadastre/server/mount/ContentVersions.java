@@ -9,6 +9,7 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.ufs.spi.UfsStatus;
+import io.cadastre.ufs.spi.UnderFileSystem;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -112,14 +113,32 @@ public record ContentVersions(MountedFileSystems stores) {
         : body.toBuilder().setContentId(contentId(status)).build();
   }
 
+  /** Records the file that the writer of an incomplete entry has opened, if the store has ids. */
+  public static InodeBody withOpenedFile(InodeBody entry, UnderFileSystem store, UfsStatus file) {
+    return entry.toBuilder().setContentId(fileId(store, file)).build();
+  }
+
+  /** Whether the store has another file than the writer of an incomplete entry has opened. */
+  public static boolean isAnotherFile(InodeBody entry, UnderFileSystem store, UfsStatus file) {
+    return entry.getContentId() != 0 && entry.getContentId() != fileId(store, file);
+  }
+
+  private static long fileId(UnderFileSystem store, UfsStatus file) {
+    return store.fileIdOf(file.fingerprint()).map(ContentVersions::number).orElse(0L);
+  }
+
   private static long contentId(UfsStatus status) {
-    return digest(status.contentId()).asReadOnlyByteBuffer().getLong();
+    return number(status.contentId());
+  }
+
+  private static long number(String id) {
+    return digest(id).asReadOnlyByteBuffer().getLong();
   }
 
   /** Sets the fingerprint that a store reports. A stored version ends with its fingerprint. */
   public static InodeBody.Builder setFingerprint(InodeBody.Builder body, String fingerprint) {
-    return body.getFingerprint().equals(fingerprint)
-        ? body
+    return body.getIncomplete() || body.getFingerprint().equals(fingerprint)
+        ? body.setFingerprint(fingerprint)
         : body.clearContentVersion().clearContentId().setFingerprint(fingerprint);
   }
 

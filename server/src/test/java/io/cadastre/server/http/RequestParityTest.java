@@ -80,7 +80,7 @@ class RequestParityTest {
           "only a master that forwards a call sets it",
           List.of("Caller.origin", "CheckMount.follower"),
           "only the Hadoop and Python clients send them, beside the contents that they write",
-          List.of("CreateDirectory.for_files"),
+          List.of("CreateDirectory.for_files", "CompleteFile.opened"),
           "only a master sets it, for a webhook",
           List.of("CallRequest.push_events"),
           "only the globs of Hadoop and Python, and a feed's own sync, skip what a store refuses",

@@ -396,6 +396,22 @@ abstract class AbstractReplaceByHadoopTest {
   }
 
   @Test
+  void anIncompleteFileHidesNoFileThatAnotherProgramPutsInItsPlace() throws Exception {
+    Path file = new Path("/m/replaced/f");
+    OutputStream neverClosed = files.create(file, false);
+    neverClosed.write(version(5));
+
+    writeInStore(new Path("/m/replaced/new"), 7);
+    bare.delete(new Path(bareRoot, "replaced/f"), false);
+    assertThat(bare.rename(new Path(bareRoot, "replaced/new"), new Path(bareRoot, "replaced/f")))
+        .isTrue();
+
+    assertThat(files.listStatus(file.getParent()))
+        .extracting(FileStatus::getLen)
+        .containsExactly(7L);
+  }
+
+  @Test
   void aFileThatAnotherProgramHasChangedCanBeOverwrittenAndDeleted() throws Exception {
     Path file = new Path("/m/changed/f");
     write(file, 3);

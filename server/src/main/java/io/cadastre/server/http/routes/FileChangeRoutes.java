@@ -140,7 +140,12 @@ final class FileChangeRoutes {
                 "mode",
                 "With `overwrite`: the mode of the new entry. Without it, a replaced file"
                     + " keeps its owner, group and mode.",
-                CompleteFile.Builder::setMode);
+                CompleteFile.Builder::setMode)
+            .flag(
+                "opened",
+                "The writer has only created its file in HDFS or on a disk. The entry stays"
+                    + " incomplete, but hides no file that replaces that one.",
+                CompleteFile.Builder::setOpened);
     return Route.post(
             "/v1/complete",
             "Completes a file, like `fs complete`. On a mount, its size is read from the"

@@ -56,8 +56,8 @@ public final class CommitObjectOperation implements Operation {
     this.hasMode = request.hasMode();
     this.resolver = resolver;
     this.stores = stores;
-    if (request.hasSize() || request.getInodeId() != 0) {
-      throw MetadataException.invalid("overwrite", "cannot be combined with size or id");
+    if (request.hasSize() || request.getInodeId() != 0 || request.getOpened()) {
+      throw MetadataException.invalid("overwrite", "cannot be combined with size, id or opened");
     }
   }
 

@@ -11,6 +11,7 @@ import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.server.access.Permissions;
 import io.cadastre.server.access.Resolution;
@@ -26,6 +27,7 @@ import java.util.Set;
 
 /**
  * Completes a file. Its size comes from the caller outside mounts, and from the store on a mount.
+ * With {@code opened}, it only records which file of the store is the writer's.
  */
 public final class CompleteFileOperation implements Operation {
   /** The errors of a writer whose entry was removed or replaced. */
@@ -103,6 +105,14 @@ public final class CompleteFileOperation implements Operation {
       throw new MetadataException(ErrorCode.FILE_STATE, "The file is already complete: " + path);
     }
     Optional<MountResolution> mount = MountRules.writable(context.view().mounts(), path);
+    if (request.getOpened()) {
+      return mount
+          .filter(
+              on -> body.getIncomplete() && body.getContentId() == 0 && !stores.isObjectStore(on))
+          .filter(on -> context.view().formatLevel() >= FormatVersion.CONTENT_IDS)
+          .<Plan>map(on -> new Plan.ThroughStore(stores.noteOpened(on, file)))
+          .orElseGet(() -> new Plan.Nothing(Done.newBuilder().setInodeId(body.getId()).build()));
+    }
     if (mount.isPresent()) {
       if (request.hasSize()) {
         throw MetadataException.invalid("size", "on a mount the size is taken from the store");

@@ -108,6 +108,11 @@ public interface StoreAccess {
   StoreChange complete(PlanContext context, MountResolution mount, Resolution file);
 
   /**
+   * Records which file the writer of an incomplete file has opened. Changes nothing in the store.
+   */
+  StoreChange noteOpened(MountResolution mount, Resolution file);
+
+  /**
    * Asks what became of a file that was never completed: completes it if its bytes are there, else
    * removes it here. Changes nothing in the store.
    *

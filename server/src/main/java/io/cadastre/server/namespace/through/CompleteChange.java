@@ -58,7 +58,7 @@ record CompleteChange(
   /**
    * @param status null if the store lacks the path
    */
-  private static UfsStatus file(NamespacePath path, String uri, UfsStatus status) {
+  static UfsStatus file(NamespacePath path, String uri, UfsStatus status) {
     if (status == null) {
       throw new MetadataException(
               ErrorCode.FILE_STATE,
@@ -79,10 +79,12 @@ record CompleteChange(
    */
   static Effect completed(
       NamespacePath path, long parentId, byte[] row, boolean abandoned, long nowMillis) {
+    InodeBody known = InodeRow.body(row);
     InodeBody complete =
-        InodeRow.body(row).toBuilder()
+        known.toBuilder()
             .setIncomplete(false)
             .clearCompletedBySync()
+            .setContentId(known.getIncomplete() ? 0 : known.getContentId())
             .setAbandoned(abandoned)
             .setMtimeFromStore(true)
             .build();

@@ -231,6 +231,11 @@ public final class StoreChangePlanner implements StoreAccess {
   }
 
   @Override
+  public StoreChange noteOpened(MountResolution mount, Resolution file) {
+    return new OpenedChange(mounted, mount, file);
+  }
+
+  @Override
   public StoreChange deleteFiles(
       MountPoint mount, Map<NamespacePath, String> fingerprints, List<JournalRecord> records) {
     bare.deleteFiles(mount);

@@ -8,6 +8,7 @@ import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.effects.EvidenceRule;
 import io.cadastre.server.lock.LockRequest;
+import io.cadastre.server.mount.ContentVersions;
 import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.mount.NameState;
 import io.cadastre.server.mount.NameStates;
@@ -167,7 +168,8 @@ public record SyncContext(
 
   /**
    * Whether to complete an incomplete file that the store has. An object appears only when its
-   * upload has ended. For other files, see {@link EvidenceRule#isEndedByMarker}.
+   * upload has ended. A file must be another one than the writer's, or see {@link
+   * EvidenceRule#isEndedByMarker}.
    */
   public boolean isEnded(SyncTarget directory, UfsStatus file) {
     NamespacePath root = directory.mount().path();
@@ -178,6 +180,7 @@ public record SyncContext(
               .filter(
                   found ->
                       directory.mount().isBucket()
+                          || ContentVersions.isAnotherFile(found.body(), directory.store(), file)
                           || EvidenceRule.isEndedByMarker(view, found, root, file))
               .isPresent();
     }

@@ -125,7 +125,11 @@ final class DecisionRecords {
         known.clearAbandoned();
       }
       if (!NameStates.describesStore(known)) {
-        known.setIncomplete(false).setCompletedBySync(true).setMtimeFromStore(true);
+        known
+            .setIncomplete(false)
+            .clearContentId()
+            .setCompletedBySync(true)
+            .setMtimeFromStore(true);
       }
       StoreRows.Merged merged =
           StoreRows.merge(row, known.build(), update.status(), holds(pending));

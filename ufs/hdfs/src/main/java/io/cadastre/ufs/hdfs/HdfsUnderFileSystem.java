@@ -409,6 +409,11 @@ final class HdfsUnderFileSystem implements UnderFileSystem {
   }
 
   @Override
+  public Optional<String> fileIdOf(String fingerprint) {
+    return Optional.of(StatusReader.fileId(fingerprint));
+  }
+
+  @Override
   public boolean isSameContent(String known, String now) {
     return StatusReader.isSameContent(known, now);
   }

@@ -54,6 +54,10 @@ final class StatusReader {
     return content(known).equals(content(now));
   }
 
+  static String fileId(String fingerprint) {
+    return fingerprint.split(":", -1)[0];
+  }
+
   static String content(String fingerprint) {
     String[] parts = fingerprint.split(":", -1);
     return parts.length < 3 ? fingerprint : parts[0] + ":" + parts[1] + ":" + parts[2];

@@ -155,6 +155,10 @@ record FileAttributes(
     return known.equals(now) || withoutChangeTime(known).equals(withoutChangeTime(now));
   }
 
+  static String inodeOf(String fingerprint) {
+    return fingerprint.substring(fingerprint.lastIndexOf('-') + 1);
+  }
+
   static String withoutChangeTime(String fingerprint) {
     int inode = fingerprint.lastIndexOf('-');
     int changeTime = fingerprint.lastIndexOf('-', inode - 1);

@@ -20,6 +20,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -397,6 +398,11 @@ final class LocalUnderFileSystem implements UnderFileSystem {
     tree.locate(path);
     writer.set(path, attributes);
     return afterChange(path);
+  }
+
+  @Override
+  public Optional<String> fileIdOf(String fingerprint) {
+    return Optional.of(FileAttributes.inodeOf(fingerprint));
   }
 
   @Override

@@ -335,6 +335,11 @@ abstract class ForwardingUnderFileSystem implements UnderFileSystem {
   }
 
   @Override
+  public Optional<String> fileIdOf(String fingerprint) {
+    return store.fileIdOf(fingerprint);
+  }
+
+  @Override
   public boolean isSameContent(String known, String now) {
     return store.isSameContent(known, now);
   }

@@ -414,6 +414,14 @@ public interface UnderFileSystem extends AutoCloseable {
   }
 
   /**
+   * Returns the part of a file's fingerprint that stays equal while the file is written or renamed,
+   * such as its inode number. Empty if there is none. No I/O.
+   */
+  default Optional<String> fileIdOf(String fingerprint) {
+    return Optional.empty();
+  }
+
+  /**
    * Returns a view of this store that sends its mutations as this user, so that the store's own
    * permission checks and audit log apply. Reads keep the mount's identity. If the store denies a
    * mutation to the user, the failure is {@link UfsException#deniedToUser}. The view shares this

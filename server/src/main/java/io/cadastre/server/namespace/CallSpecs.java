@@ -204,7 +204,8 @@ public final class CallSpecs {
         mutation(
             OpCase.WRITE_KEYS,
             request -> firstKeyPath(request.getWriteKeys()),
-            (request, parts) -> KeyWrites.operation(request.getWriteKeys(), parts.resolver())));
+            (request, parts) ->
+                KeyWrites.operation(request.getWriteKeys(), parts.resolver(), parts.stores())));
   }
 
   private static String firstKeyPath(WriteKeys write) {

@@ -268,7 +268,8 @@ class S3KeyLeasesTest extends AbstractKeysTest {
     startWith("other");
     client.createDirectory("/m/private", DirectoryOptions.DEFAULT.withMode(0700));
     client.createDirectory("/m/usual");
-    leasedDelete(keys, List.of("private/", "usual/"));
+    List.of("private/", "usual/").forEach(marker -> bucket.remove(ROOT + marker));
+    client.invalidate(List.of("/m"), false);
     assertThat(names("/m")).containsExactly("other", "private");
 
     client.delete("/m/private", DeleteOptions.DEFAULT);

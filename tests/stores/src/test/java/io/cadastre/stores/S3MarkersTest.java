@@ -10,6 +10,7 @@ import io.cadastre.client.CompleteOptions;
 import io.cadastre.client.DeleteOptions;
 import io.cadastre.client.DirectoryOptions;
 import io.cadastre.client.FileOptions;
+import io.cadastre.client.KeyLease;
 import io.cadastre.client.LoadOptions;
 import io.cadastre.client.ReadOptions;
 import io.cadastre.core.error.ErrorCode;
@@ -138,6 +139,36 @@ class S3MarkersTest extends AbstractMountedBucketTest {
 
     deleteTree("/m/b");
     assertThat(keys()).containsExactly("other");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "alice, d/ d/f, 01777, false",
+    "alice, d/f,    01777, true",
+    "alice, d/,     01777, true",
+    "alice, d/ d/f, 0755,  true",
+  })
+  void theGatewayRemovesAPrivateDirectoryWithItsMarkerAndAllItsFiles(
+      String user, String deleted, String parentMode, boolean stays) {
+    start("other");
+    client.setAttributes("/m", AttributeChanges.NONE.mode(Integer.parseInt(parentMode, 8)));
+    client.createDirectory("/m/d", DirectoryOptions.DEFAULT.withMode(0700));
+    client.setAttributes("/m/d", AttributeChanges.NONE.owner(user));
+    upload("d/f");
+    List<String> keys = List.of(deleted.split(" "));
+
+    KeyLease lease =
+        client
+            .withCaller(new CallerIdentity(user, List.of()))
+            .keys(client.listMounts().value().getMounts(0))
+            .beginDelete(keys)
+            .join();
+    keys.forEach(bucket::remove);
+    lease.end().join();
+    // A directory that still had a file is kept when another program empties it.
+    bucket.remove("d/f");
+
+    assertThat(exists("/m/d")).isEqualTo(stays);
   }
 
   /** The store remembers its young markers, and deletes them without a check. */

@@ -22,10 +22,10 @@ import java.util.List;
 public final class KeyWrites {
   private KeyWrites() {}
 
-  public static Operation operation(WriteKeys request, PathResolver resolver) {
+  public static Operation operation(WriteKeys request, PathResolver resolver, StoreAccess stores) {
     return switch (request.getStep()) {
       case BEGIN -> new BeginKeyLeaseOperation(withKeys(request), resolver);
-      case RENEW, END -> new UpdateKeyLeaseOperation(request);
+      case RENEW, END -> new UpdateKeyLeaseOperation(request, stores);
       case REFRESH -> new RefreshKeysOperation(withKeys(request));
       default -> throw MetadataException.invalid("step", "must be BEGIN, RENEW, END or REFRESH");
     };

@@ -14,6 +14,7 @@ import io.cadastre.ufs.spi.UfsAttributes;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Makes the store's side of operations on writable mounts. Only plans: nothing is asked of a store
@@ -123,6 +124,10 @@ public interface StoreAccess {
 
   /** Checks the permissions of a recursive delete against the store's own listing. */
   Inspection inspectRemoval(MountResolution mount, NamespacePath path, RemovalRule rule);
+
+  /** Passes on those of these paths that the store certainly lacks. */
+  Inspection inspectAbsence(
+      MountPoint mount, List<NamespacePath> paths, Consumer<List<NamespacePath>> absent);
 
   /** Removes a file or a directory with everything in it. */
   StoreChange delete(

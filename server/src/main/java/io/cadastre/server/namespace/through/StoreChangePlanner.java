@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /** Creates the {@link StoreChange} for each kind of mutation. Thread-safe. */
 public final class StoreChangePlanner implements StoreAccess {
@@ -251,6 +252,12 @@ public final class StoreChangePlanner implements StoreAccess {
   @Override
   public Inspection inspectRemoval(MountResolution mount, NamespacePath path, RemovalRule rule) {
     return new StoreInspection(mounted, mount, path, rule);
+  }
+
+  @Override
+  public Inspection inspectAbsence(
+      MountPoint mount, List<NamespacePath> paths, Consumer<List<NamespacePath>> absent) {
+    return new AbsenceInspection(mounted, mount, paths, absent);
   }
 
   @Override

@@ -105,6 +105,11 @@ public record KeyPath(MountPoint mount, NamespacePath directory, String rest) {
     return directory.child(isFile() ? rest : rest.isEmpty() ? MARKER : KeyLeases.INVALID_KEYS);
   }
 
+  /** Whether a leased entry stands for the marker of its directory. */
+  public static boolean isMarker(NamespacePath entry) {
+    return !entry.isRoot() && entry.name().equals(MARKER);
+  }
+
   /** The key of the directory, with its slash; empty for the mount point. */
   String directoryKey() {
     return directory.equals(mount.path()) ? "" : directory.relativeTo(mount.path()) + "/";

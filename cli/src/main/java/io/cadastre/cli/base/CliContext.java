@@ -1,6 +1,5 @@
 package io.cadastre.cli.base;
 
-
 /**
  * What the root command hands to the others: options, surroundings, offline tools.
  *

@@ -132,7 +132,9 @@
   "As `mount!`, with the interval -1. The model replays only the clients' changes, so no read may sync."
   [{:keys [^MetadataClient admin] :as test} paths]
   (mount! test paths)
-  (.setPolicy admin mount-point {"cadastre.user.file.metadata.sync.interval" "-1"}))
+  (.setPolicy admin mount-point {"cadastre.user.file.metadata.sync.interval" "-1"})
+  ;; The new interval has made the mount due.
+  (forced-load admin))
 
 (defn- forced-load-updates
   "The paths that a forced load would update; it changes nothing."

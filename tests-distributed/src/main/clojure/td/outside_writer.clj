@@ -30,7 +30,7 @@
 
 (defn- children [path] (map #(str path "/" %) (get names-by-level (level path))))
 
-(def ^:private tables "The writer never removes these, because a sync refuses an empty root." (children mounted/mount-point))
+(def ^:private tables "The writer never removes these." (children mounted/mount-point))
 
 (def initial-tree (zipmap (cons mounted/mount-point tables) (repeat :dir)))
 

@@ -130,11 +130,11 @@ def test_a_read_checks_the_permissions_again(fs: CadastreFileSystem, bucket: Pla
 
 
 def test_open_has_the_current_size_of_a_listed_object(fs: CadastreFileSystem, bucket: Place) -> None:
-    fill(fs, bucket, "a")
+    old = bytes(5 << 20)
+    bucket.store.pipe_file(bucket.store_path + "/a", old)
     [path] = fs.find(bucket.path)
-    replace(bucket, "a")
-    with fs.open(path, cache_type="none") as file:
-        assert file.size == 11
+    bucket.store.pipe_file(bucket.store_path + "/a", old + b"new")
+    assert fs.read_block(path, len(old), 100) == b"new"
 
 
 def test_a_listing_answers_which_names_are_directories(fs: CadastreFileSystem, bucket: Place, clock: Clock,

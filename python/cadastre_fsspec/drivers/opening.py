@@ -5,7 +5,7 @@ from typing import Any, Optional
 
 from .versions import Span, Version
 
-_MAX_WHOLE_BYTES = 4 << 20  # Bounds the memory and the transfer of a file that is opened and never read.
+MAX_WHOLE_BYTES = 4 << 20  # Bounds the memory and the transfer of a file that is opened and never read.
 _FOOTER_BYTES = 256 << 10
 COLUMNAR = (".parquet", ".parq", ".orc")
 _READ_FROM_THE_END = (*COLUMNAR, ".zip")
@@ -24,8 +24,8 @@ def first_span(driver: Any, path: str, size: Optional[int], options: dict[str, A
     if size is None:
         return None
     cache = options.get("cache_type") or getattr(driver, "default_cache_type", "")
-    if size <= min(block, _MAX_WHOLE_BYTES) and cache not in _EXACT_CACHES:
-        return 0, min(block, _MAX_WHOLE_BYTES)
+    if size <= min(block, MAX_WHOLE_BYTES) and cache not in _EXACT_CACHES:
+        return 0, min(block, MAX_WHOLE_BYTES)
     # The cache `parts` has the footer already.
     return (max(0, size - _FOOTER_BYTES), size) if path.endswith(_READ_FROM_THE_END) and cache != "parts" else None
 

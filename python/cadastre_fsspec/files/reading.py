@@ -10,7 +10,7 @@ from typing import Any, Callable, Optional, TypeVar
 from ..cluster.lookups import Lookups
 from ..cluster.namespace import Entry, Namespace
 from ..drivers.kinds import is_azure, is_s3
-from ..drivers.opening import COLUMNAR, RecentChecks, first_span
+from ..drivers.opening import COLUMNAR, MAX_WHOLE_BYTES, RecentChecks, first_span
 from ..drivers.stores import Drivers, is_s3fs, outside_mounts
 from ..drivers.versions import Fetched, Resized, Version, VersionFile, get_listed, get_present
 from ..errors import Unreachable
@@ -56,7 +56,7 @@ class Reader:
         return entry if "size" in entry else self._lookups.source(entry["name"])
 
     def _open_unverified(self, entry: Entry, options: dict[str, Any], whole: bool) -> Any:
-        """The check is the first GET. Where that is unknown, it is a recent status, the cluster's lookup, or else a HEAD."""
+        """The check is the first GET. Where that is unknown, it is a listing, the cluster's lookup, or else a HEAD."""
         name, uri = entry["name"], entry["storeUri"]
         if not (located := self._locate(entry, options)):
             return self._open_checked(self._loaded(entry), options, whole)
@@ -75,7 +75,8 @@ class Reader:
                 raise _replaced(entry, planned, found.size)
             self._recent.add(uri, found)
             return protocol.PinnedFile(driver, path, found, lambda: found, options, first=Fetched(span[0], *part))
-        if "size" in entry and not entry.get("shown"):
+        # The caller of a large object may seek by its size, so only a size that the caller already knows saves the HEAD.
+        if "size" in entry and (name not in self._lookups.listed or entry["size"] > MAX_WHOLE_BYTES and not entry.get("shown")):
             self._recent.forget(uri)
             return self._open_listed(entry, options, whole)
         entry = self._lookups.source(name) | {"shown": entry.get("shown")}

@@ -120,7 +120,7 @@ public final class DurationType implements ValueType<Duration> {
 
   @Override
   public String fromStored(String text) {
-    return text.matches("[0-9]++ ?") ? text + "ms" : text;
+    return text.matches("[0-9]++ ?") && !text.strip().equals("0") ? text + "ms" : text;
   }
 
   @Override

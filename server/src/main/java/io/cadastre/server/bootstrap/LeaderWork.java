@@ -85,15 +85,7 @@ final class LeaderWork {
             configuration.get(ConfigKeys.STORE_CHANGES_LIFE).toMillis()),
         new MountPlaces(ufs.mounted()),
         new MountMigration(ufs.mounted(), formats::haveOneVersion),
-        new EventSources(
-            ufs.mounted(),
-            syncs.sync(),
-            syncs.webhooks(),
-            new EventSettings(
-                configuration.get(ConfigKeys.EVENTS_GAP_PAUSE),
-                configuration.get(ConfigKeys.EVENTS_COMPARE_INTERVAL),
-                configuration.get(ConfigKeys.EVENTS_MAX_DELAY)),
-            metrics),
+        eventSources(configuration, ufs, syncs, metrics),
         new EventSamples(
             syncs.sync(),
             configuration.get(ConfigKeys.EVENTS_SAMPLE_INTERVAL),
@@ -121,6 +113,19 @@ final class LeaderWork {
             quorum,
             System::nanoTime),
         raiser);
+  }
+
+  private static EventSources eventSources(
+      Configuration configuration, UfsParts ufs, SyncParts syncs, Metrics metrics) {
+    return new EventSources(
+        ufs.mounted(),
+        syncs.sync(),
+        syncs.webhooks(),
+        new EventSettings(
+            configuration.get(ConfigKeys.EVENTS_GAP_PAUSE),
+            configuration.get(ConfigKeys.EVENTS_COMPARE_INTERVAL),
+            configuration.get(ConfigKeys.EVENTS_MAX_DELAY)),
+        metrics);
   }
 
   private static Map<String, Integer> preferences(MemberInfos members) {

@@ -210,17 +210,7 @@ public final class MasterServer implements AutoCloseable {
       mounted = opened.add(ufs.mounted());
       ChangeParts changes =
           ChangeParts.of(configuration, following.cache(), ufs, executors, failpoints);
-      SyncParts syncs =
-          SyncParts.of(
-              configuration,
-              ufs,
-              changes,
-              balances,
-              executors,
-              metrics,
-              disk::checkWrite,
-              failpoints);
-      syncs.follow(journal);
+      SyncParts syncs = syncs(configuration, ufs, changes, failpoints);
       checkpoints =
           opened.add(
               CheckpointParts.of(
@@ -259,6 +249,22 @@ public final class MasterServer implements AutoCloseable {
       opened.close();
       throw e;
     }
+  }
+
+  private SyncParts syncs(
+      Configuration configuration, UfsParts ufs, ChangeParts changes, Failpoints failpoints) {
+    SyncParts syncs =
+        SyncParts.of(
+            configuration,
+            ufs,
+            changes,
+            balances,
+            executors,
+            metrics,
+            disk::checkWrite,
+            failpoints);
+    syncs.follow(journal);
+    return syncs;
   }
 
   private AuditLog audit(Configuration configuration, String name) {

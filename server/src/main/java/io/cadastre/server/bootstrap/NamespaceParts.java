@@ -100,7 +100,11 @@ record NamespaceParts(
             mounts,
             changes.transactions(),
             new OperationFactory.Parts(
-                changes.resolver(), ufs.access(), ufs.mounted(), syncSources),
+                changes.resolver(),
+                ufs.access(),
+                ufs.mounted(),
+                syncSources,
+                syncs.sync().choices()),
             syncs.sync(),
             overview,
             syncs.webhooks()),

@@ -277,12 +277,14 @@ public final class CallSpecs {
         mutation(
                 OpCase.SET_POLICY,
                 request -> request.getSetPolicy().getPath(),
-                (request, parts) -> new SetPolicyOperation(request.getSetPolicy()))
+                (request, parts) ->
+                    new SetPolicyOperation(request.getSetPolicy(), parts.freshness()))
             .with(ADMINISTRATIVE),
         mutation(
                 OpCase.UNSET_POLICY,
                 request -> request.getUnsetPolicy().getPath(),
-                (request, parts) -> new UnsetPolicyOperation(request.getUnsetPolicy()))
+                (request, parts) ->
+                    new UnsetPolicyOperation(request.getUnsetPolicy(), parts.freshness()))
             .with(ADMINISTRATIVE),
         read(
                 OpCase.LIST_POLICIES,

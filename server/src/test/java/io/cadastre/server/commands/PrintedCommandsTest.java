@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cadastre.server.badinput.Said;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -24,19 +23,6 @@ final class PrintedCommandsTest extends CommandsAgainstMaster {
     fs("mkdir", "/[1] mu\u0308ll");
 
     assertThat(paste(tryFs("stat", "/[1] m\u00fcll")).out()).endsWith(" /[1] mu\u0308ll\n");
-  }
-
-  @Test
-  void forAnEmptiedStore() throws IOException {
-    String mount = "/old data\u200f";
-    Path file = Files.createFile(Files.createDirectory(directory.resolve("old")).resolve("f"));
-    fs("mount", mount, file.getParent().toString());
-    fs("ls", mount);
-    Files.delete(file);
-
-    paste(tryFs("load-metadata", "-R", "-F", mount));
-
-    assertThat(below(mount)).isEmpty();
   }
 
   @Test

@@ -49,7 +49,7 @@ class NamespaceServiceTest {
             null,
             null,
             null,
-            new OperationFactory.Parts(null, null, null, null),
+            new OperationFactory.Parts(null, null, null, null, null),
             sync,
             null,
             null);

@@ -40,6 +40,7 @@ class LargeTokenTest {
       assertThat(token.length()).isBetween(56 << 10, 64 << 10);
       Map<String, String> settings = new HashMap<>(issuer.settings());
       settings.put("cadastre.master.http.enabled", "true");
+      settings.put("cadastre.security.supergroup", "supergroup");
       try (MasterCluster cluster = new MasterCluster(directory, PlantedBug.NONE, settings);
           MetadataClient client =
               MetadataClient.builder()

@@ -58,6 +58,11 @@ public abstract class AbstractSyncFailuresTest {
   /** The store to try; asked once, and closed at the end. */
   protected abstract FailingStoreFixture open(Path directory);
 
+  /** Whether the mounted directory has an identity of its own, unlike a prefix of keys. */
+  protected boolean hasRealRoot() {
+    return true;
+  }
+
   /** Directory of the test in the store, with a slash at its end. */
   protected final String top() {
     return top;
@@ -122,8 +127,9 @@ public abstract class AbstractSyncFailuresTest {
   /** Id by path of all that is known, without a look at the store. */
   private Map<String, Long> known() {
     Map<String, Long> ids = new TreeMap<>();
-    String all = run("--json", "fs", "ls", "-R", "--load-type", "NEVER", mount).succeeds().out();
-    Matcher entry = ENTRY.matcher(all);
+    Said all = run("--json", "fs", "ls", "-R", "--load-type", "NEVER", mount);
+    assertThat(all.exit()).as(all.err()).isEqualTo(all.err().contains("was skipped") ? 7 : 0);
+    Matcher entry = ENTRY.matcher(all.out());
     while (entry.find()) {
       ids.put(entry.group(1), Long.valueOf(entry.group(2)));
     }
@@ -275,6 +281,7 @@ public abstract class AbstractSyncFailuresTest {
 
   @Test
   void theRootIsGone() {
+    assumeTrue(hasRealRoot(), "a prefix without keys is an empty directory");
     store.mkdirs("aside");
     store.move(top.replace("/", ""), "aside/gone");
     failsAndKeepsAll(mount + ": ");
@@ -284,6 +291,7 @@ public abstract class AbstractSyncFailuresTest {
 
   @Test
   void anEmptyRootIsInItsPlace() {
+    assumeTrue(hasRealRoot(), "a prefix without keys is an empty directory");
     store.mkdirs("aside");
     store.move(top.replace("/", ""), "aside/replaced");
     store.mkdirs(top.replace("/", ""));

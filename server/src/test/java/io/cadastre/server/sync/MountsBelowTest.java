@@ -112,6 +112,7 @@ class MountsBelowTest {
     assertThat(run("fs", "ls", "-R", "/top").succeeds().out()).contains("third");
     // What is said of the mount itself goes before what is said above it.
     run("path-conf", "set", "/top/m", "cadastre.user.file.metadata.sync.interval=-1").succeeds();
+    run("fs", "ls", "-R", "/top").succeeds();
     store.write("fourth", 1);
     assertThat(run("fs", "ls", "-R", "/top").succeeds().out()).doesNotContain("fourth");
   }

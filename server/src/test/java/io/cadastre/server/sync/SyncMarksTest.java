@@ -262,11 +262,8 @@ class SyncMarksTest {
     sync.store.faults().on(STATUS).matching(path -> asked.add("status " + path)).run(() -> {});
     sync.store.faults().on(LIST).matching(path -> asked.add("list " + path)).run(() -> {});
     assertThat(listAll("/m")).doesNotContain("/m/a/b/late", "/m/a/b/destination");
-    // Both names of the rename; and the root, to see that it is not empty before anything is
-    // deleted.
-    assertThat(asked)
-        .containsOnly("status a/b/other", "status a/b/destination", "list ")
-        .hasSizeLessThan(5);
+    // Both names of the rename.
+    assertThat(asked).containsOnly("status a/b/other", "status a/b/destination").hasSizeLessThan(4);
     asked.clear();
     assertThat(listAll("/m")).doesNotContain("/m/y/late");
     sync.names("/m/a/b");

@@ -218,8 +218,8 @@ class SyncRulesTest {
     start(true);
     files("/m");
     sync.store.remove("t/day");
-    // The run looks at the root before it deletes anything.
-    Gate beforeDeletes = holdResponse(StoreOperation.PAGE, "");
+    // The run looks a directory up before it deletes it.
+    Gate beforeDeletes = sync.store.faults().on(StoreOperation.STATUS).at("t/day").times(1).pause();
     CompletableFuture<List<String>> read = supplyAsync(() -> files("/m/t", AT_ONCE));
     beforeDeletes.awaitArrival();
     sync.store.write("t/day/rewritten", 1);

@@ -16,6 +16,11 @@ class S3SyncFailuresTest extends AbstractSyncFailuresTest {
     return bucket;
   }
 
+  @Override
+  protected boolean hasRealRoot() {
+    return false;
+  }
+
   @Test
   void theBucketIsGone() {
     Map<String, Long> objects = bucket.dropBucket();

@@ -3,6 +3,7 @@ package io.cadastre.server.namespace.operation;
 import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.server.access.PathResolver;
+import io.cadastre.server.mount.MountFreshness;
 import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.mount.SyncSources;
 import io.cadastre.server.transaction.Operation;
@@ -15,7 +16,8 @@ public interface OperationFactory {
       PathResolver resolver,
       StoreAccess stores,
       MountedFileSystems mounted,
-      SyncSources syncSources) {}
+      SyncSources syncSources,
+      MountFreshness freshness) {}
 
   /**
    * Creates the operation, and makes the checks that need only the request.

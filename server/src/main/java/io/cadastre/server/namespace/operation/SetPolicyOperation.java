@@ -33,9 +33,11 @@ public final class SetPolicyOperation implements Operation {
   static final ConfigKey<Duration> INTERVAL = ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL;
 
   private final NamespacePath path;
+  private final MountFreshness freshness;
   private final Map<String, String> properties;
 
-  public SetPolicyOperation(SetPolicy request) {
+  public SetPolicyOperation(SetPolicy request, MountFreshness freshness) {
+    this.freshness = freshness;
     this.path = NamespacePath.of(request.getPath());
     this.properties = checked(path, request.getPropertiesList());
   }
@@ -85,7 +87,7 @@ public final class SetPolicyOperation implements Operation {
     Map<String, String> merged = new TreeMap<>(context.view().policies().on(path));
     merged.putAll(properties);
     List<JournalRecord> records = new ArrayList<>(List.of(Records.of(row(path, merged))));
-    records.addAll(startOfCache(context, path, properties.get(INTERVAL.name())));
+    records.addAll(startOfCache(context, freshness, path, properties.get(INTERVAL.name())));
     return new Plan.Commit(records, Done.newBuilder().setChanged(true).build());
   }
 
@@ -96,11 +98,11 @@ public final class SetPolicyOperation implements Operation {
    * @param interval the path's new one; null if no policy sets one
    */
   static List<JournalRecord> startOfCache(
-      PlanContext context, NamespacePath path, String interval) {
+      PlanContext context, MountFreshness freshness, NamespacePath path, String interval) {
     AppliedView view = context.view();
     boolean starts =
         isUnlimited(interval)
-            && !isUnlimited(intervalOf(view, path))
+            && freshness.choice(view, path).intervalMillis() != MountFreshness.UNLIMITED
             && (view.mounts().resolve(path).isPresent() || view.mounts().holdsMountBelow(path));
     if (!starts) {
       return List.of();

@@ -12,6 +12,7 @@ import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.server.access.Permissions;
 import io.cadastre.server.lock.LockRequest;
+import io.cadastre.server.mount.MountFreshness;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.Plan;
 import io.cadastre.server.transaction.PlanContext;
@@ -23,9 +24,11 @@ import java.util.TreeMap;
 /** Takes properties off a path, or all of them. */
 public final class UnsetPolicyOperation implements Operation {
   private final NamespacePath path;
+  private final MountFreshness freshness;
   private final List<String> keys;
 
-  public UnsetPolicyOperation(UnsetPolicy request) {
+  public UnsetPolicyOperation(UnsetPolicy request, MountFreshness freshness) {
+    this.freshness = freshness;
     this.path = NamespacePath.of(request.getPath());
     this.keys = request.getKeysList();
     keys.forEach(key -> ConfigKeys.require(key, ConfigScope.POLICY));
@@ -65,7 +68,7 @@ public final class UnsetPolicyOperation implements Operation {
             : Records.of(SetPolicyOperation.row(path, left)));
     if (!path.isRoot() && !left.containsKey(SetPolicyOperation.INTERVAL.name())) {
       String inherited = SetPolicyOperation.intervalOf(context.view(), path.parent());
-      records.addAll(SetPolicyOperation.startOfCache(context, path, inherited));
+      records.addAll(SetPolicyOperation.startOfCache(context, freshness, path, inherited));
     }
     return new Plan.Commit(records, Done.newBuilder().setChanged(true).build());
   }

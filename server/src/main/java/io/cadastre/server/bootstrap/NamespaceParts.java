@@ -99,17 +99,18 @@ record NamespaceParts(
                 new FollowerChecks(following.journal()::membership, peers::forward)),
             mounts,
             changes.transactions(),
-            new OperationFactory.Parts(
-                changes.resolver(),
-                ufs.access(),
-                ufs.mounted(),
-                syncSources,
-                syncs.sync().choices()),
+            operationParts(changes, ufs, syncs, syncSources),
             syncs.sync(),
             overview,
             syncs.webhooks()),
         new SyncCommands(role, changes.resolver(), syncs.sync(), overview),
         views,
         mounts);
+  }
+
+  private static OperationFactory.Parts operationParts(
+      ChangeParts changes, UfsParts ufs, SyncParts syncs, SyncSources sources) {
+    return new OperationFactory.Parts(
+        changes.resolver(), ufs.access(), ufs.mounted(), sources, syncs.sync().choices());
   }
 }

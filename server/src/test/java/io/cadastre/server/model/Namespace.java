@@ -30,6 +30,9 @@ final class Namespace {
     root.id = 1;
   }
 
+  /** The extended attributes of the names that syncs have deleted; see {@link SyncModel}. */
+  final Map<String, Map<String, String>> retained = new TreeMap<>();
+
   private Namespace(Inode root) {
     this.root = root;
   }
@@ -42,6 +45,7 @@ final class Namespace {
   /** A namespace with stores of its own that start as these are now. */
   Namespace copy() {
     Namespace copy = copyWithoutStores();
+    copy.retained.putAll(retained);
     stores.forEach((mountPoint, store) -> copy.stores.put(mountPoint, store.copy()));
     return copy;
   }

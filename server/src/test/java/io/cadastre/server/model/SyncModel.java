@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 
 /**
@@ -47,7 +48,11 @@ final class SyncModel {
     List<String> insteadOfListing(String directory);
   }
 
-  private record Removal(Inode parent, String name, Inode node, Inode replacement) {}
+  private record Removal(Inode parent, String path, Inode node, Inode replacement) {
+    String name() {
+      return Paths.name(path);
+    }
+  }
 
   private final Namespace namespace;
   private final StoreModel store;
@@ -116,24 +121,28 @@ final class SyncModel {
       trusted = directories(path, depth == Depth.ALL);
     }
     if (trusted) {
-      removals.forEach(SyncModel::remove);
+      removals.forEach(this::remove);
     }
   }
 
-  private static void remove(Removal removal) {
+  private void remove(Removal removal) {
     Inode node = removal.node();
     if (removal.parent().children.get(removal.name()) != node) {
       return;
     }
     if (removal.replacement() != null || !node.holdsIncomplete()) {
       removal.parent().children.remove(removal.name());
+      retain(removal.path(), node);
       if (removal.replacement() != null) {
-        removal.parent().children.put(removal.name(), removal.replacement());
+        removal
+            .parent()
+            .children
+            .put(removal.name(), created(removal.path(), removal.replacement()));
       }
       removal.parent().changeIndexKnown = false;
     } else if (node.directory) {
       for (String name : List.copyOf(node.children.keySet())) {
-        remove(new Removal(node, name, node.children.get(name), null));
+        remove(new Removal(node, Paths.child(removal.path(), name), node.children.get(name), null));
       }
     }
   }
@@ -155,7 +164,7 @@ final class SyncModel {
         continue;
       }
       Inode there = store.find(at);
-      entry(parent, name, known, there);
+      entry(parent, at, known, there);
       if (there == null && known == null) {
         namespace.absent.saidAbsent(parent, name);
       }
@@ -168,21 +177,23 @@ final class SyncModel {
   }
 
   /** Compares one entry; what takes something away is put off. */
-  private void entry(Inode parent, String name, Inode known, Inode there) {
+  private void entry(Inode parent, String path, Inode known, Inode there) {
+    String name = Paths.name(path);
     if (known == null) {
       if (there != null) {
-        parent.children.put(name, created(there));
+        parent.children.put(name, created(path, there));
         parent.changeIndexKnown = false;
       }
     } else if (known.incomplete && (there == null || !there.directory)) {
       return;
     } else if (there == null) {
-      removals.add(new Removal(parent, name, known, null));
+      removals.add(new Removal(parent, path, known, null));
     } else if (known.directory && !there.directory) {
-      removals.add(new Removal(parent, name, known, created(there)));
+      removals.add(new Removal(parent, path, known, there));
     } else if (there.directory && !known.directory) {
       // Only a file goes, so that nothing has to be held back.
-      parent.children.put(name, created(there));
+      retain(path, known);
+      parent.children.put(name, created(path, there));
       parent.changeIndexKnown = false;
     } else if (known.directory || !isSame(known, there)) {
       // A directory's times are not modelled, so it may have been brought up to date or not.
@@ -200,9 +211,23 @@ final class SyncModel {
         && known.mode == there.mode;
   }
 
-  private static Inode created(Inode there) {
+  /** A deleted name keeps its extended attributes until a sync creates it again. */
+  private void retain(String path, Inode node) {
+    namespace.retained.put(retainedKey(path, node), Map.copyOf(node.xattrs));
+    if (node.directory) {
+      node.children.forEach((name, child) -> retain(Paths.child(path, name), child));
+    }
+  }
+
+  private static String retainedKey(String path, Inode node) {
+    return node.directory ? path + "/" : path;
+  }
+
+  private Inode created(String path, Inode there) {
     Inode created = new Inode(there.directory, there.owner, there.group, there.mode);
     created.asIn(there);
+    created.xattrs.putAll(namespace.retained.getOrDefault(retainedKey(path, there), Map.of()));
+    namespace.retained.remove(retainedKey(path, there));
     return created;
   }
 
@@ -254,7 +279,7 @@ final class SyncModel {
       if (trouble == Step.Trouble.UNREADABLE && Paths.child(path, name).equals(troubled)) {
         continue;
       }
-      entry(known, name, known.children.get(name), stored);
+      entry(known, Paths.child(path, name), known.children.get(name), stored);
       if (queue != null && stored != null && stored.directory) {
         queue.add(Paths.child(path, name));
       }

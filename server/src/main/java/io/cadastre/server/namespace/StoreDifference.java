@@ -92,17 +92,14 @@ final class StoreDifference {
 
   /** For a recursive delete, whose comparison stops at the first difference. */
   CompletableFuture<?> recordBelow(CallContext call, NamespacePath top) {
-    List<JournalRecord> records;
+    Optional<List<JournalRecord>> marks;
     try (AppliedView view = leadership.view()) {
-      records =
-          rules
-              .directoryId(view, top)
-              .map(id -> EvidenceRule.outdatedSubtree(view, id, 0))
-              .orElse(List.of());
+      marks = rules.directoryId(view, top).map(id -> EvidenceRule.outdatedSubtree(view, id, 0));
     }
-    return records.isEmpty()
+    return marks.isEmpty()
         ? compare(top)
-        : append(records).thenCompose(unused -> syncs.beforeDelete(call, top, SyncDepth.ALL, NOW));
+        : append(marks.get())
+            .thenCompose(unused -> syncs.beforeDelete(call, top, SyncDepth.ALL, NOW));
   }
 
   private CompletableFuture<?> append(List<JournalRecord> records) {

@@ -188,8 +188,16 @@ final class Namespace {
     if (!first.metDifference()) {
       return first;
     }
+    Inode before = find(change.path());
     Repair.run(this, change, Integer.MAX_VALUE);
-    return Repair.isFollowedByAttempt(change) ? applyOnce(change).afterDifference() : first;
+    if (!Repair.isFollowedByAttempt(change)) {
+      return first;
+    }
+    Inode after = find(change.path());
+    boolean conditionFails =
+        change.condition() == Condition.RIGHT && after != null && after != before;
+    return (conditionFails ? Verdict.refused(ErrorCode.INODE_CHANGED) : applyOnce(change))
+        .afterDifference();
   }
 
   private static boolean makesParents(Change change) {

@@ -51,9 +51,6 @@ final class LaterLeader {
     }
     List<Inode> touched = new ArrayList<>(List.of(parent));
     String group = parent.group;
-    // If all directories exist, the leader assumes that only setting their owner is left to do.
-    boolean setsOwner =
-        store.isDirectory(target.directory ? change.path() : Paths.parent(change.path()));
     for (String at : missing) {
       boolean last = at.equals(change.path());
       Inode made = last ? target : new Inode(true, Namespace.USER, group, Namespace.DIRECTORY_MODE);
@@ -63,9 +60,11 @@ final class LaterLeader {
         if (there != null && !there.directory) {
           return null;
         }
-        if (setsOwner) {
+        // The leader assumes that only setting the owner was left to do.
+        if (there != null
+            && there.children.keySet().stream()
+                .allMatch(name -> missing.contains(Paths.child(at, name)))) {
           there.owner = Namespace.USER;
-          there.group = group;
         }
         made.asIn(there != null ? there : store.makeDirectory(at, made));
       }

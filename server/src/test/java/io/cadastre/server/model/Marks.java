@@ -338,9 +338,10 @@ final class Marks {
         Covering below = covering(namespace, directory, Depth.ALL);
         return depth == Depth.ALL
             && below != null
-            && (below.isKnown() || (!directory.equals(path) && isPassedOver(namespace, directory)))
             && !below.isDue()
-            && !below.isOutdated();
+            && (below.isKnown()
+                ? !below.isOutdated()
+                : !directory.equals(path) && isPassedOver(namespace, directory));
       }
 
       @Override

@@ -484,6 +484,10 @@ final class Namespace {
       StoreModel store, String source, String destination, Inode node, Inode replaced) {
     Inode there = store.find(source);
     Inode atDestination = store.find(destination);
+    boolean unwritten = there == null && node.incomplete && !fileAbove(store, source);
+    if (unwritten && atDestination != null && replaced != null) {
+      throw new Refused(ErrorCode.FILE_STATE);
+    }
     boolean changed = there != null && node.hasOtherContentsIn(there);
     boolean lost = there == null && !node.incomplete;
     // Where nothing has to be moved in the store, nobody looks how it would get there.

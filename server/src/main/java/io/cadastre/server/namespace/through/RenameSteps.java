@@ -168,7 +168,7 @@ final class RenameSteps extends SubtreeSteps {
       enter(Phase.DELETING);
       return new Continue();
     }
-    if (progress.getKept() > 0 || (replaces() && lookUp(store, 1).isEmpty())) {
+    if (progress.getKept() > 0 || (replaces() && !keepsDestination(store))) {
       return leaveCopies(
           progress.getFailure() + ". No original was deleted, but the destination has changed");
     }
@@ -176,6 +176,13 @@ final class RenameSteps extends SubtreeSteps {
         new MetadataException(
             ErrorCode.byName(progress.getFailureCode()),
             "The rename was undone: " + progress.getFailure()));
+  }
+
+  /** If not, the copy may have replaced it before another program replaced or deleted the copy. */
+  private boolean keepsDestination(FencedStore store) {
+    return lookUp(store, 1)
+        .filter(there -> StoreState.matches(intent().getBefore(1), there, store.raw()))
+        .isPresent();
   }
 
   private Outcome leaveCopies(String reason) {

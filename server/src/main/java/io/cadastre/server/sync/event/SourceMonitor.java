@@ -191,11 +191,19 @@ final class SourceMonitor {
       return List.of();
     }
     List<Change> found = unreported.of(mount.mountId());
-    Set<Change> open = withoutEvents(view, mount, found, batch);
-    List<Change> missed =
+    Set<Change> open = withoutEvents(view, mount, found, batch, true);
+    // A file that was written and deleted since its directory's listing may have been undeleted.
+    List<Change> sinceListing =
         open.stream()
             .filter(change -> change.millis() <= overdueMillis && needsEvent(view, change))
+            .map(
+                change ->
+                    new Change(
+                        change.path(),
+                        Math.max(change.listedIndex(), view.changesFrom() - 1),
+                        change.millis()))
             .toList();
+    List<Change> missed = List.copyOf(withoutEvents(view, mount, sinceListing, batch, false));
     missed.stream()
         .findFirst()
         .ifPresent(change -> LOG.info("No event has reported the change of {}", change.path()));
@@ -221,9 +229,17 @@ final class SourceMonitor {
             .isPresent();
   }
 
-  /** Any later report of the path, or of a path above or below it, explains a change. */
+  /**
+   * Any later report of the path, or of a path below it, explains a change.
+   *
+   * @param fromAbove whether a report of a path above it does too
+   */
   private static Set<Change> withoutEvents(
-      AppliedView view, MountPoint mount, List<Change> found, Set<StoreChanged> batch) {
+      AppliedView view,
+      MountPoint mount,
+      List<Change> found,
+      Set<StoreChanged> batch,
+      boolean fromAbove) {
     PutMount stored = view.storedMount(mount.mountId());
     StorePlace root = new StorePlace(stored.getPlaceRealm(), stored.getPlacePath());
     NavigableMap<String, Change> open = new TreeMap<>();
@@ -237,12 +253,17 @@ final class SourceMonitor {
         open.values().stream().mapToLong(Change::stateIndex).min().orElse(view.stateIndex());
     try (RowCursor rows = view.scan(Family.CHANGES, KeyLayout.change(from + 1, 0), null)) {
       for (; rows.valid() && !open.isEmpty(); rows.next()) {
-        explain(open, root, StoreChanged.parseFrom(rows.value()), KeyLayout.idOf(rows.key()));
+        explain(
+            open,
+            root,
+            StoreChanged.parseFrom(rows.value()),
+            KeyLayout.idOf(rows.key()),
+            fromAbove);
       }
     } catch (InvalidProtocolBufferException e) {
       throw InvalidationWriter.corrupt(e);
     }
-    batch.forEach(report -> explain(open, root, report, Long.MAX_VALUE));
+    batch.forEach(report -> explain(open, root, report, Long.MAX_VALUE, fromAbove));
     return new LinkedHashSet<>(open.values());
   }
 
@@ -252,13 +273,19 @@ final class SourceMonitor {
 
   /** Removes the changes that a report at this state index explains. */
   private static void explain(
-      NavigableMap<String, Change> open, StorePlace root, StoreChanged report, long index) {
+      NavigableMap<String, Change> open,
+      StorePlace root,
+      StoreChanged report,
+      long index,
+      boolean fromAbove) {
     if (report.getRealm().equals(root.realm())) {
       Predicate<Change> isEarlier = change -> change.stateIndex() < index;
       String path = report.getPath();
-      (path.isEmpty() ? open : open.subMap(path + '/', path + (char) ('/' + 1)))
-          .values()
-          .removeIf(isEarlier);
+      if (fromAbove) {
+        (path.isEmpty() ? open : open.subMap(path + '/', path + (char) ('/' + 1)))
+            .values()
+            .removeIf(isEarlier);
+      }
       for (String above = path; !above.isEmpty(); above = UfsPath.parent(above)) {
         open.computeIfPresent(above, (key, change) -> isEarlier.test(change) ? null : change);
       }

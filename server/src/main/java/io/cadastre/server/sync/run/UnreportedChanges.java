@@ -29,10 +29,13 @@ public final class UnreportedChanges {
    *
    * @param minMtimeMillis unless 0, the path is a new directory that may have been undeleted. It is
    *     evidence only if it has a file from this time on
+   * @param listedIndex for an entry that may have been undeleted, the state index of the listing
+   *     that lacked it; otherwise {@code stateIndex}
    */
-  public record Change(NamespacePath path, long stateIndex, long millis, long minMtimeMillis) {
+  public record Change(
+      NamespacePath path, long stateIndex, long millis, long minMtimeMillis, long listedIndex) {
     public Change(NamespacePath path, long stateIndex, long millis) {
-      this(path, stateIndex, millis, 0);
+      this(path, stateIndex, millis, 0, stateIndex);
     }
   }
 

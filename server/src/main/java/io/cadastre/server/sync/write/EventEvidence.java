@@ -7,6 +7,7 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.EventRows;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
+import io.cadastre.journal.store.SyncRow;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.effects.WriteLeases;
 import io.cadastre.server.mount.ContentVersions;
@@ -56,13 +57,21 @@ record EventEvidence(SyncContext context, AppliedView view) {
               Predicate<String> wasAbsent =
                   context.freshness().listedAbsent(view, found, directory.mount().path(), own);
               long minMtimeMillis = minMtimeMillis(directory, found);
+              long listedIndex =
+                  minMtimeMillis == 0
+                      ? Long.MAX_VALUE
+                      : SyncRow.of(view, found.id()).childrenIndex();
               for (Pending create : creates) {
                 UfsStatus status = ((SyncDecision.Create) create.decision()).status();
                 if (wasAbsent.test(status.name())
                     && (status.isDirectory()
                         || minMtimeMillis == 0
                         || status.mtimeMillis() >= minMtimeMillis)) {
-                  add(create, create.path(), status.isDirectory() ? minMtimeMillis : 0);
+                  add(
+                      create,
+                      create.path(),
+                      status.isDirectory() ? minMtimeMillis : 0,
+                      listedIndex);
                 }
               }
             });
@@ -97,7 +106,7 @@ record EventEvidence(SyncContext context, AppliedView view) {
     } else if (applies(pending)) {
       changedPath(pending, row)
           .filter(path -> context.freshness().isAnswered(view, path))
-          .ifPresent(path -> add(pending, path, 0));
+          .ifPresent(path -> add(pending, path, 0, Long.MAX_VALUE));
     }
   }
 
@@ -147,7 +156,7 @@ record EventEvidence(SyncContext context, AppliedView view) {
     }
   }
 
-  private void add(Pending pending, NamespacePath path, long minMtimeMillis) {
+  private void add(Pending pending, NamespacePath path, long minMtimeMillis, long listedIndex) {
     // A dry run does not look a path up again, so an event since its request also explains it.
     long index = context.mode().writes() ? view.stateIndex() : pending.listingIndex();
     if (WriteLeases.isHeld(view, path)) {
@@ -160,7 +169,11 @@ record EventEvidence(SyncContext context, AppliedView view) {
           .add(
               pending.directory().mount().mountId(),
               new UnreportedChanges.Change(
-                  path, index, context.leadership().clock().millis(), minMtimeMillis));
+                  path,
+                  index,
+                  context.leadership().clock().millis(),
+                  minMtimeMillis,
+                  Math.min(index, listedIndex)));
     }
   }
 }

@@ -173,6 +173,10 @@ final class AccessSync implements Awaited {
     results = new LinkedHashMap<>(results);
     List<MetadataException> failures = new ArrayList<>();
     for (int i = 0; i < due.size(); i++) {
+      if (!isMounted(due.get(i))) {
+        // The next verdict is about what has taken the mount's place.
+        continue;
+      }
       try {
         Query scope = due.get(i).query();
         Verdict result = ended.get(i).join();
@@ -183,17 +187,18 @@ final class AccessSync implements Awaited {
                 ? result
                 : Verdict.answer(result.staleReason(), List.of()));
       } catch (CompletionException e) {
-        try (AppliedView view = leadership.view()) {
-          // After an unmount, the next verdict is about what has taken the mount's place.
-          if (view.mounts().byId(due.get(i).read().mount().mount().mountId()).isPresent()) {
-            failures.add(MetadataExceptions.unwrap(e));
-          }
-        }
+        failures.add(MetadataExceptions.unwrap(e));
       }
     }
     return failures.isEmpty()
         ? next()
         : CompletableFuture.failedFuture(MountAnswers.failure(failures));
+  }
+
+  private boolean isMounted(Due due) {
+    try (AppliedView view = leadership.view()) {
+      return view.mounts().byId(due.read().mount().mount().mountId()).isPresent();
+    }
   }
 
   /** Starts or joins the run for one scope. */

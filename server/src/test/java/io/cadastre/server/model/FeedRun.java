@@ -176,6 +176,12 @@ final class FeedRun implements Run {
     }
   }
 
+  /** An exact read journals its comparison, so two reads may never have one state index. */
+  private static boolean hasNews(MetadataClient client, FeedMirror mirror) {
+    FeedPage next = client.feeds().read(mirror.path(), mirror.position(), 1, Duration.ZERO).value();
+    return next.getMore() || next.getChangesCount() > 0;
+  }
+
   /** Reads one page at any master, and returns whether the consumer could then be compared. */
   private boolean consume(Consumer consumer, int limit, int waitMillis) {
     FeedMirror mirror = consumer.mirror();
@@ -213,7 +219,7 @@ final class FeedRun implements Run {
     }
     Set<Long> states = new HashSet<>();
     Map<String, String> listed = mirror.listed(client, states::add);
-    if (!states.equals(Set.of(answer.served().stateIndex()))) {
+    if (!states.equals(Set.of(answer.served().stateIndex())) && hasNews(client, mirror)) {
       return false;
     }
     world.invariants.check(

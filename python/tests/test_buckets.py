@@ -1,6 +1,5 @@
 """A bucket's endpoint, region and addressing style come from its mount only with consent, and the caller's settings win."""
 
-import warnings
 from pathlib import Path
 from typing import Any
 
@@ -34,12 +33,13 @@ def completed(options: dict[str, Any], *mounts: dict[str, Any]) -> dict[str, Any
     return BucketSettings(lambda: list(mounts), agreed=True).complete("lake", options)
 
 
-def test_without_consent_nothing_is_taken_and_one_warning_names_the_option(unconfigured: None) -> None:
+def test_without_consent_nothing_is_taken_and_no_request_goes_to_aws(unconfigured: None) -> None:
     settings = BucketSettings(lambda: [MINIO], agreed=False)
-    with warnings.catch_warnings(record=True) as seen:
-        warnings.simplefilter("always")
-        assert settings.complete("lake", {}) == settings.complete("lake", {}) == {}
-    assert ["minio:9000" in str(each.message) and "s3_from_mount" in str(each.message) for each in seen] == [True]
+    for _ in range(2):
+        with pytest.raises(ValueError, match="minio:9000.*s3_from_mount"):
+            settings.complete("lake", {})
+    assert settings.complete("lake", {"endpoint_url": "https://proxy"}) == {"endpoint_url": "https://proxy"}
+    assert BucketSettings(lambda: [mount("aws")], agreed=False).complete("lake", {}) == {}
 
 
 def test_each_setting_of_the_caller_wins(unconfigured: None, monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:

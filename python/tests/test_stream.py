@@ -100,15 +100,21 @@ def test_a_wildcard_in_the_path_is_explained(fs: CadastreFileSystem, lake: Place
         Stream(fs, lake, path=f"{lake.path}/*").names()
 
 
+def test_a_link_fails_the_stream_unless_links_are_ignored(fs: CadastreFileSystem, lake: Place) -> None:
+    os.symlink("a", f"{lake.store_path}/link")
+    write(fs, lake, {"a": 1})
+    with pytest.raises(OSError, match="link is a symbolic link.*ignoreLinks"):
+        Stream(fs, lake, includeExisting=True).names()
+    assert Stream(fs, lake, includeExisting=True, ignoreLinks=True).names() == ["a"]
+
+
 def test_each_difference_from_spark_has_one_warning(fs: CadastreFileSystem, lake: Place, caplog: pytest.LogCaptureFixture) -> None:
-    os.symlink("[a", f"{lake.store_path}/link")
     write(fs, lake, {"[a": 1, "[empty": 0, "sub/[b": 1, "sub/[c": 1, "_metadata/[d": 1, "other": 1})
     assert Stream(fs, lake, includeExisting=True, pathGlobFilter="[[]*").names() == ["[a", "[empty", "sub/[b", "sub/[c"]
-    remedies = ["Write \\[", "hard link", "includeEmpty", "recursiveFileLookup"]
-    assert [caplog.text.count(remedy) for remedy in remedies] == [1, 1, 1, 1]
+    remedies = ["Write \\[", "includeEmpty", "recursiveFileLookup"]
+    assert [caplog.text.count(remedy) for remedy in remedies] == [1, 1, 1]
 
     caplog.clear()
-    fs.rm_file(f"{lake.path}/link")
     assert "[empty" in Stream(fs, lake, includeExisting=True, includeEmpty=True, recursiveFileLookup=True).names()
     assert caplog.text == ""
 

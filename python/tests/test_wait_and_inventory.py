@@ -60,7 +60,9 @@ def test_a_read_that_would_omit_a_skipped_name_fails(fs: CadastreFileSystem, loc
     fs.invalidate(directory)
     reads: list[Callable[[], Any]] = [
         lambda: fs.get(local.path, str(tmp_path / "copy"), recursive=True), lambda: list(fs.walk(local.path)),
-        lambda: fs.glob(local.path + "/*/m*"), lambda: fs.du(local.path), lambda: fs.cat(local.path, recursive=True)]
+        lambda: fs.glob(local.path + "/*/m*"), lambda: fs.du(local.path), lambda: fs.cat(local.path, recursive=True),
+        lambda: fs.watch(local.path)]
+    fs.create_feed(local.path)
     for read in reads:
         with pytest.raises(NoAnswer, match="not UTF-8.*allow_skipped=True"):
             read()

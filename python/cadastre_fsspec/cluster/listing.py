@@ -24,7 +24,7 @@ def warn_once_if_stale(reason: str) -> None:
 
 
 def check_skipped(response: dict[str, Any], allow_skipped: bool) -> None:
-    """Takes a count, or the last line of a listing. fsspec's `walk` would omit a directory after an OSError."""
+    """Takes a count, a page of a feed, or the last line of a listing. fsspec's `walk` would omit a directory after an OSError."""
     if response.get("skippedEntries") and not allow_skipped:
         raise NoAnswer(_incomplete(response))
     warn_once_if_stale(response.get("staleReason", ""))

@@ -232,6 +232,7 @@ class Namespace:
         wait = int(min(wait_seconds * 1000, self._masters.max_wait_millis()))
         query = {"path": path, "from": position, "wait": f"{wait}ms", "limit": str(limit), **self._query}
         page: Entry = self._masters.get("changes", query, {}, json.load)
+        check_skipped(page, self._allow_skipped)
         return page
 
     def mounts(self) -> Mounts:

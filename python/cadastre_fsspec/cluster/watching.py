@@ -1,6 +1,5 @@
 """Reads the change feed of a directory."""
 
-import logging
 import math
 from collections import deque
 
@@ -8,7 +7,6 @@ from ..errors import NoAnswer
 from .namespace import Entry, Namespace
 
 PAGE_CHANGES = 1000
-_LOG = logging.getLogger("cadastre_fsspec")
 
 
 class PositionExpired(Exception):
@@ -52,8 +50,6 @@ class Watch:
 
     def _fetch(self, wait: bool) -> None:
         page = read_page(self._namespace, self._path, self.position, math.inf if wait else 0, PAGE_CHANGES)
-        if "staleReason" in page and "staleReason" not in self._page:
-            _LOG.warning("Changes below %s may be late or missing: %s", self._path, page["staleReason"])
         self._page = page
         self._changes.extend(page["changes"])
         if not self._changes:

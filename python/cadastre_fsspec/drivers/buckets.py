@@ -2,7 +2,6 @@
 
 import os
 import time
-import warnings
 from typing import Any, Callable, NamedTuple
 
 from fsspec.config import conf
@@ -36,7 +35,7 @@ class BucketSettings:
         """Adds what neither these options nor fsspec's configuration set."""
         given = conf.get("s3", {}) | conf.get("s3a", {}) | options
         if not self._agreed:
-            self._warn_once(bucket, given)
+            self._check_is_on_aws(bucket, given)
             return options
         accesses = self._accesses(bucket)
         if not accesses:
@@ -80,14 +79,15 @@ class BucketSettings:
             self._profiles[key] = "endpoint_url" in profile or "endpoint_url" in services.get("s3", {})
         return self._profiles[key]
 
-    def _warn_once(self, bucket: str, given: Options) -> None:
-        if bucket in self._checked:
+    def _check_is_on_aws(self, bucket: str, given: Options) -> None:
+        """A bucket of the same name on AWS can be anybody's."""
+        if bucket in self._checked or self._has_endpoint(given):
             return
-        accesses = [] if self._has_endpoint(given) else self._accesses(bucket)
-        self._checked.add(bucket)
+        accesses = self._accesses(bucket)
         if accesses and all(access.host != "aws" for access in accesses):
-            warnings.warn(f"cadastre: the bucket {bucket} is mounted from {accesses[0].host}, but s3fs has no endpoint and uses "
-                          "AWS. Pass s3_from_mount=True, or an endpoint_url in store_options")
+            raise ValueError(f"The bucket {bucket} is mounted from {accesses[0].host}, but s3fs has no endpoint and would use "
+                             "AWS. Pass s3_from_mount=True, or an endpoint_url in store_options")
+        self._checked.add(bucket)
 
 
 def _access(mount: dict[str, Any]) -> _Access:

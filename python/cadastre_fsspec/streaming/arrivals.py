@@ -45,7 +45,7 @@ class Arrivals:
         if change["change"] in ("deleted", "reset") or change["incomplete"]:
             self._remove(path, change["type"])
         elif change["type"] == "symlink":
-            self._selection.warn_of_link(path)
+            self._selection.check_link(path)
         elif "contentVersion" in change and self._selection.takes(path):
             if change["newContents"]:
                 self._put(change, self._due(change))

@@ -25,7 +25,8 @@ class Notices:
 class Selection:
     """`recursive` and `empty` are None if the user has not set their options. Such files are then taken, unlike in Spark."""
 
-    def __init__(self, directory: str, pattern: str, notices: Notices, recursive: Optional[bool], empty: Optional[bool]) -> None:
+    def __init__(self, directory: str, pattern: str, notices: Notices, recursive: Optional[bool], empty: Optional[bool],
+                 ignores_links: bool) -> None:
         self._directory = directory
         try:
             self._glob = HadoopGlob(pattern)
@@ -34,6 +35,7 @@ class Selection:
         self._notices = notices
         self._recursive = recursive
         self._empty = empty
+        self._ignores_links = ignores_links
 
     def takes(self, path: str) -> bool:
         *directories, name = self._names(path)
@@ -72,10 +74,11 @@ class Selection:
         if self._glob.difference:
             self._notices.warn("pattern", f"pathGlobFilter {self._glob.difference}")
 
-    def warn_of_link(self, path: str) -> None:
-        if not any(map(_is_hidden, self._names(path))):
-            self._notices.warn("link", f"{path} is a symbolic link, and is skipped. Spark's file source follows links. "
-                                       "Stream the directory of its target, or use a hard link")
+    def check_link(self, path: str) -> None:
+        """Spark's file source follows a link, but a feed does not report the changes of its target."""
+        if not self._ignores_links and not any(map(_is_hidden, self._names(path))):
+            raise OSError(f"{path} is a symbolic link, whose files the stream would miss. Set ignoreLinks to true, and stream "
+                          "the directory of its target or use a hard link")
 
 
 def _is_hidden(name: str) -> bool:

@@ -13,7 +13,6 @@ import zlib
 from datetime import datetime, timedelta, timezone
 from typing import Any, Mapping, Sequence
 
-from ..cluster.listing import warn_once_if_stale
 from ..cluster.namespace import Entry
 from ..cluster.watching import PositionExpired
 from ..filesystem import CadastreFileSystem
@@ -26,9 +25,9 @@ from .unfinished import Writers
 Offset = dict[str, str]
 Row = tuple[str, str, int, datetime, str]
 
-_CLIENT_OPTIONS = ("masters", "token", "tls_ca", "user", "groups", "sync_interval", "timeout")
-_SOURCE_OPTIONS = ("path", "ignoreSinkLog", "includeEmpty", "includeExisting", "includeRenamed", "maxFilesPerTrigger",
-                   "pathGlobFilter", "quietPeriod", "recursiveFileLookup")
+_CLIENT_OPTIONS = ("masters", "token", "tls_ca", "user", "groups", "sync_interval", "timeout", "allow_skipped")
+_SOURCE_OPTIONS = ("path", "ignoreLinks", "ignoreSinkLog", "includeEmpty", "includeExisting", "includeRenamed",
+                   "maxFilesPerTrigger", "pathGlobFilter", "quietPeriod", "recursiveFileLookup")
 _MAX_FILES = 10_000  # The largest page of a feed.
 _MAX_WAITING = 100_000  # Each offset stores them.
 _WAIT_SECONDS = 1  # Spark polls an idle source without a pause, and cannot stop it during a wait.
@@ -59,7 +58,8 @@ class FileStream:
         notices = Notices()
         self._selection = Selection(self._directory, options.get("pathglobfilter", "*"), notices,
                                     _flag(options, "recursiveFileLookup") if "recursivefilelookup" in options else None,
-                                    _flag(options, "includeEmpty") if "includeempty" in options else None)
+                                    _flag(options, "includeEmpty") if "includeempty" in options else None,
+                                    _flag(options, "ignoreLinks"))
         self._writers = Writers(float(quiet.removesuffix("s")), notices)
         self._sink = None if _flag(options, "ignoreSinkLog") else SinkLog(self._directory, notices)
 
@@ -105,7 +105,6 @@ class FileStream:
             if advice := self._selection.advice_on_wildcards():
                 raise FileNotFoundError(f"{error}. {advice}") from None
             raise
-        warn_once_if_stale(page.get("staleReason", ""))
         self._selection.warn_of_options()
         return page
 

@@ -1,10 +1,12 @@
 package io.cadastre.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.cadastre.cli.CliRunner.Result;
 import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.CallResponse;
+import io.cadastre.core.api.proto.CompleteFile;
 import io.cadastre.core.api.proto.Delete;
 import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.api.proto.FileStatus;
@@ -142,10 +144,11 @@ final class CopyCommandsTest {
     assertThat(result.exit()).isZero();
     assertThat(stored).hasContent("bytes");
     assertThat(result.out()).contains("\"destination\":\"/m/f\",\"bytes\":5");
-    assertThat(asked())
-        .containsExactly(CallRequest.OpCase.CREATE_FILE, CallRequest.OpCase.COMPLETE_FILE);
     assertThat(calls.remove().getCreateFile().getParents()).isTrue();
-    assertThat(calls.remove().getCompleteFile().getInodeId()).isEqualTo(ID);
+    assertThat(calls)
+        .extracting(CallRequest::getCompleteFile)
+        .extracting(CompleteFile::getInodeId, CompleteFile::getOpened)
+        .containsExactly(tuple(ID, true), tuple(ID, false));
   }
 
   /** Pipes and files under /proc say that they have none. */
@@ -200,7 +203,10 @@ final class CopyCommandsTest {
     assertThat(copy).doesNotExist();
     if (intoTheStore) {
       assertThat(asked())
-          .containsExactly(CallRequest.OpCase.CREATE_FILE, CallRequest.OpCase.DELETE);
+          .containsExactly(
+              CallRequest.OpCase.CREATE_FILE,
+              CallRequest.OpCase.COMPLETE_FILE,
+              CallRequest.OpCase.DELETE);
     }
   }
 

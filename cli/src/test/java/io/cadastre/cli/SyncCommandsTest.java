@@ -170,7 +170,7 @@ final class SyncCommandsTest {
   void nothingIsSaidInAWord() {
     master.answer = call -> tasks(TaskList.newBuilder());
     assertThat(cli.run("fs", "sync-status").out())
-        .isEqualTo("No loads, schedules or blocked deletions.\n");
+        .isEqualTo("No loads, schedules or mounts that need attention.\n");
     assertThat(cli.run("fs", "sync-status", "--json").out()).isEmpty();
     assertThat(cli.run("fs", "sync-status", "--watch").exit()).isZero();
   }

@@ -42,6 +42,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.BlockLocation;
 import org.apache.hadoop.fs.CommonPathCapabilities;
 import org.apache.hadoop.fs.ContentSummary;
 import org.apache.hadoop.fs.CreateFlag;
@@ -89,6 +90,7 @@ public final class CadastreFileSystem extends FileSystem {
   private Path workingDirectory;
   private Cluster cluster;
   private Stores stores;
+  private volatile boolean hasSetReplication;
   private TrashRoots trashRoots;
   private Reads reads;
   private Writes writes;
@@ -792,25 +794,58 @@ public final class CadastreFileSystem extends FileSystem {
     if (!file.isFile() || file.storeUri().isEmpty()) {
       return false;
     }
-    Mounts mounts = cluster.mounts();
-    if (!mounts.containing(qualified(path)).filter(mounts.writablePaths()::contains).isPresent()) {
-      throw new AccessControlException(file.path() + " is on a read-only mount");
-    }
-    Path place = Stores.path(file.storeUri());
+    Path place = writablePlace(path, file);
+    hasSetReplication = true;
     return stores.of(place).setReplication(place, replication);
   }
 
   /**
-   * Access times are not stored, so a call that sets only that fails, unless s3a ignores it too.
+   * {@code hadoop fs -setrep -w} waits for the store's replicas. Engines call this for each file
+   * that they plan, so other callers get one block on localhost without a request.
    */
   @Override
+  public BlockLocation[] getFileBlockLocations(FileStatus file, long start, long length)
+      throws IOException {
+    String storeUri =
+        hasSetReplication && file != null ? find(file.getPath(), cluster::status).storeUri() : "";
+    if (storeUri.isEmpty() || !Stores.isInHdfs(Stores.path(storeUri))) {
+      return super.getFileBlockLocations(file, start, length);
+    }
+    Path place = Stores.path(storeUri);
+    return stores.of(place).getFileBlockLocations(place, start, length);
+  }
+
+  @Override
+  public void setVerifyChecksum(boolean verify) {
+    stores.setVerifyChecksum(verify);
+  }
+
+  /** The namespace has no access times, so the store's client sets that one. s3a ignores it. */
+  @Override
   public void setTimes(Path path, long modified, long accessed) throws IOException {
+    if (accessed >= 0) {
+      Entry entry = find(path, cluster::status);
+      if (entry.storeUri().isEmpty()) {
+        if (modified < 0) {
+          throw new UnsupportedOperationException("Only a store keeps access times: " + path);
+        }
+      } else if (!cluster.kinds().isObjectStore(entry.storeUri())) {
+        Path place = writablePlace(path, entry);
+        stores.of(place).setTimes(place, -1, accessed);
+      }
+    }
     if (modified >= 0) {
       setAttributes(path, "modifiedMillis", modified);
-    } else if (accessed >= 0
-        && !cluster.kinds().isObjectStore(find(path, cluster::status).storeUri())) {
-      throw new UnsupportedOperationException("cadastre:// does not keep access times: " + path);
     }
+  }
+
+  /** The path in the store, for a change that the masters do not check. */
+  private Path writablePlace(Path path, Entry entry) throws IOException {
+    Mounts mounts = cluster.mounts();
+    if (!mounts.containing(qualified(path)).filter(mounts.writablePaths()::contains).isPresent()) {
+      throw new AccessControlException(entry.path() + " is on a read-only mount");
+    }
+    return Stores.path(entry.storeUri());
   }
 
   private void setAttributes(Path path, Object... members) throws IOException {

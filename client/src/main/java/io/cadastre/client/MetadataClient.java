@@ -250,6 +250,14 @@ public final class MetadataClient implements AutoCloseable {
     return call(Operation.createFile(path, options));
   }
 
+  /**
+   * Reports that the store has the writer's file for an incomplete entry, outside object stores. If
+   * the writer dies, the entry then does not hide another file at that path.
+   */
+  public Answer<Done> noteOpened(String path, long inodeId) {
+    return call(Operation.noteOpened(path, inodeId));
+  }
+
   public Answer<Done> completeFile(String path, CompleteOptions options) {
     return call(Operation.completeFile(path, options));
   }

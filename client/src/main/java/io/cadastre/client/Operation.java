@@ -226,6 +226,14 @@ public final class Operation<T> {
     return mutation(CallRequest.newBuilder().setCreateFile(create));
   }
 
+  /** See {@link MetadataClient#noteOpened}. */
+  public static Operation<Done> noteOpened(String path, long inodeId) {
+    return mutation(
+        CallRequest.newBuilder()
+            .setCompleteFile(
+                CompleteFile.newBuilder().setPath(path).setInodeId(inodeId).setOpened(true)));
+  }
+
   public static Operation<Done> completeFile(String path, CompleteOptions options) {
     CompleteFile.Builder complete =
         CompleteFile.newBuilder()

@@ -84,6 +84,7 @@ public final class FileCopy {
           PendingFile.at(stored, stored.resolveSibling(target.name()), output::warnEachTime)) {
         // The file must go before its entry, or a sync could load it as a complete file.
         begun.add(file::discard);
+        draft.noteOpened();
         bytes = copyTo(file);
         draft.syncTarget();
         file.seal();
@@ -161,6 +162,16 @@ public final class FileCopy {
 
     private boolean replaces() {
       return !path.equals(target);
+    }
+
+    void noteOpened() {
+      try {
+        if (!replaces()) {
+          client.noteOpened(path.toString(), id);
+        }
+      } catch (MetadataException e) {
+        // The copy can succeed without that, and its completion reports what is wrong.
+      }
     }
 
     /** The master replaces only a version that it knows. */

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.Optional;
 
 /**
  * A file with a feed's position. It is replaced atomically, and locked against a second command
@@ -40,24 +41,26 @@ final class PositionFile implements AutoCloseable {
   }
 
   /**
-   * Returns the saved position, or else {@code start}. Fails now, before any change is printed, if
-   * the file cannot be written.
+   * Returns the saved position, or else the start. Fails now, before any change is printed, if the
+   * file cannot be written.
+   *
+   * @param start empty unless the user has chosen one
    */
-  String resume(String start) throws IOException {
+  String resume(Optional<String> start) throws IOException {
     if (!Files.exists(file)) {
-      return start;
+      return start.orElse(FeedStart.NOW);
     }
     String position = FileText.read(file, MAX_BYTES).strip();
     write(position);
-    if (position.isEmpty() && !start.equals(FeedStart.EXISTING)) {
-      output.warn(
-          "the position file "
-              + file
-              + " is empty, so this run starts from '"
-              + start
-              + "'. If it held a position, delete it and pass --existing to miss no file");
-    }
-    return position.isEmpty() ? start : position;
+    return position.isEmpty() ? start.orElseThrow(this::emptyFile) : position;
+  }
+
+  private CliFailure emptyFile() {
+    return CliFailure.usage(
+        "The position file "
+            + file
+            + " is empty, and may have lost its position. Pass --existing to miss no file, or"
+            + " --from now");
   }
 
   void write(String position) throws IOException {

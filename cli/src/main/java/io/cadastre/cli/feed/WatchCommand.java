@@ -4,6 +4,7 @@ import io.cadastre.cli.base.CliFailure;
 import io.cadastre.cli.base.ClusterCommand;
 import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.cli.base.ReadMixin;
+import io.cadastre.cli.base.SkippedEntries;
 import io.cadastre.cli.format.ListingFormat;
 import io.cadastre.client.Answer;
 import io.cadastre.client.Feeds;
@@ -22,7 +23,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
-import java.util.Objects;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -68,6 +69,12 @@ public final class WatchCommand extends ClusterCommand {
       description = "Exit after the changes so far, instead of waiting for more.")
   private boolean once;
 
+  @Option(
+      names = "--allow-skipped",
+      description =
+          "Only warn of store entries that the namespace cannot hold, instead of failing.")
+  private boolean allowSkipped;
+
   @Mixin private ReadMixin read;
 
   private String staleReason = "";
@@ -87,10 +94,10 @@ public final class WatchCommand extends ClusterCommand {
   @Override
   protected ExitCodes run(MetadataClient client) throws InterruptedException {
     Feeds feeds = client.withReadOptions(read.options(address().configuration())).feeds();
-    String start = existing ? FeedStart.EXISTING : Objects.requireNonNullElse(from, FeedStart.NOW);
+    Optional<String> start = Optional.ofNullable(existing ? FeedStart.EXISTING : from);
     try {
       if (positionFile == null) {
-        String end = watch(feeds, start, position -> {});
+        String end = watch(feeds, start.orElse(FeedStart.NOW), position -> {});
         output()
             .note(
                 json()
@@ -129,6 +136,9 @@ public final class WatchCommand extends ClusterCommand {
     Answer<FeedPage> answer = feeds.read(path.toString(), start, 0, Duration.ZERO);
     while (true) {
       FeedPage page = answer.value();
+      if (!allowSkipped) {
+        SkippedEntries.refuse(answer.served(), "The changes");
+      }
       warnIfStale(answer.served().staleReason());
       page.getChangesList().forEach(this::print);
       output().flush();

@@ -4,6 +4,7 @@ import io.cadastre.cli.base.CliFailure;
 import io.cadastre.cli.base.ClusterCommand;
 import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.cli.base.ReadMixin;
+import io.cadastre.cli.base.SkippedEntries;
 import io.cadastre.cli.format.InventoryFormat;
 import io.cadastre.cli.format.ListingFormat;
 import io.cadastre.cli.format.SizeText;
@@ -167,13 +168,8 @@ final class InventoryCommand extends ClusterCommand {
         throw new CliFailure(
             ExitCodes.CONFLICT, "A mount changed while the inventory began; run it again");
       }
-      if (first.served().skippedEntries() > 0 && !allowSkipped) {
-        throw new CliFailure(
-            ExitCodes.PARTIAL,
-            "The inventory would be incomplete: "
-                + ListingFormat.printable(first.served().staleReason())
-                + ". Correct the entries in the store and run again with --sync-interval 0, or pass"
-                + " --allow-skipped");
+      if (!allowSkipped) {
+        SkippedEntries.refuse(first.served(), "The inventory");
       }
       if (!first.served().staleReason().isEmpty()) {
         output()

@@ -108,7 +108,8 @@ final class JournalRestoreCommand extends CliCommand {
       names = "--take-over",
       description =
           "Replace the original cluster, which must be permanently gone. Keeps its id,"
-              + " its active mounts and its peer clusters.")
+              + " its active mounts and its peer clusters. Implies --to-end, unless you choose a"
+              + " backup or another restore point.")
   private boolean takeOver;
 
   @Mixin private SubtreeOptions subtree;
@@ -162,7 +163,8 @@ final class JournalRestoreCommand extends CliCommand {
     if (millis != null && !json()) {
       output().note("--to-time is " + TimeText.full(millis, context().environment().zone()));
     }
-    return new BackupTools.Moment(backup, index(), millis, point.end);
+    boolean unchosen = backup.isEmpty() && index() == null && millis == null;
+    return new BackupTools.Moment(backup, index(), millis, point.end || (takeOver && unchosen));
   }
 
   private Long index() {

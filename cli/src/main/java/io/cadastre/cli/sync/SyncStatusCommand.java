@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
     name = "sync-status",
     aliases = "tasks",
     description = {
-      "Show running and queued loads, subtree restores, large renames and deletes, mounts with blocked deletions, schedules, and"
+      "Show running and queued loads, subtree restores, large renames and deletes, mounts that need attention, schedules, and"
           + " recently finished loads. With an ID, show that load and its failures.",
       "Scheduled loads and short foreground loads have no ID. Superusers see all loads and the"
           + " schedules; other users see their own loads."

@@ -58,7 +58,7 @@ final class SyncStatusText {
             + list.getSchedulesCount()
             + list.getChangesCount()
         == 0) {
-      output.line("No loads, schedules or blocked deletions.");
+      output.line("No loads, schedules or mounts that need attention.");
     }
   }
 

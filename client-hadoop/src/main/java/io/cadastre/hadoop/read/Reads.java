@@ -178,15 +178,14 @@ public final class Reads {
             + file.path()
             + ", but this host cannot find it at "
             + file.storeUri()
-            + ". Check this host's mounts, endpoint and permissions, and `cadastre fs sync-status`"
-            + " for blocked deletions: "
+            + ". Check this host's mounts, endpoint and permissions: "
             + reason);
   }
 
   private FSDataInputStream open(Entry file, boolean exact, OpenFileParameters parameters)
       throws IOException {
     Path place = Stores.path(file.storeUri());
-    FileSystem store = stores.of(place);
+    FileSystem store = stores.forReading(place);
     if (isListed(parameters)) {
       cluster.savings().add(file.path(), -1);
     }

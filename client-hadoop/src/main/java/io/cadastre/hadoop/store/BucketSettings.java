@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.logging.Logger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -37,8 +36,6 @@ public final class BucketSettings {
   /** Spark 3 sets the endpoint to AWS if the user has set none. */
   private static final Pattern DEFAULT_SOURCE =
       Pattern.compile(".*-default\\.xml|Set by Spark to default values");
-
-  private static final Logger LOG = Logger.getLogger(BucketSettings.class.getName());
 
   private final Configuration engine;
   private final boolean agreed;
@@ -95,9 +92,9 @@ public final class BucketSettings {
     String mounted = "The bucket " + bucket + " is mounted from " + String.join(" and ", hosts);
     if (!agreed) {
       if (!hosts.contains(AWS)) {
-        LOG.warning(
+        throw new IOException(
             mounted
-                + ", but fs.s3a.endpoint is not set. Set it, or "
+                + ", but fs.s3a.endpoint is not set, so s3a would use AWS. Set it, or "
                 + Settings.S3_FROM_MOUNT
                 + "=true");
       }

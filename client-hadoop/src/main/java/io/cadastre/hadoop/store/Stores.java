@@ -28,6 +28,7 @@ import org.apache.hadoop.security.UserGroupInformation;
  */
 public final class Stores implements Closeable {
   private static final String END_OF_SCHEME = "://";
+  private static final String UNVERIFIED = "unverified ";
 
   private final Configuration configuration;
   private final UserGroupInformation user;
@@ -35,6 +36,8 @@ public final class Stores implements Closeable {
 
   /** Those that Hadoop does not cache, by scheme and authority. Nobody else closes them. */
   private final Map<String, FileSystem> uncached = new HashMap<>();
+
+  private volatile boolean verifiesChecksums = true;
 
   public Stores(Configuration configuration, UserGroupInformation user, BucketSettings buckets) {
     this.buckets = buckets;
@@ -134,7 +137,7 @@ public final class Stores implements Closeable {
       FileSystem found =
           cached && !completed.isPresent()
               ? get(uri, () -> FileSystem.get(uri, configuration))
-              : getOnce(uri, completed);
+              : getOnce("", uri, completed);
       FileSystem inner = unwrapped(found);
       if (inner instanceof CadastreFileSystem) {
         throw new IOException(
@@ -155,13 +158,27 @@ public final class Stores implements Closeable {
     }
   }
 
+  public void setVerifyChecksum(boolean verify) {
+    verifiesChecksums = verify;
+  }
+
+  /** The file system that opens such a path. Other callers of Hadoop's cached one still verify. */
+  public FileSystem forReading(Path file) throws IOException {
+    if (verifiesChecksums || !isInHdfs(file)) {
+      return of(file);
+    }
+    FileSystem own = getOnce(UNVERIFIED, file.toUri(), Optional.of(configuration));
+    own.setVerifyChecksum(false);
+    return own;
+  }
+
   /**
    * Hadoop's cache ignores the configuration, so a file system with completed settings stays out of
    * it.
    */
-  private synchronized FileSystem getOnce(URI uri, Optional<Configuration> completed)
-      throws IOException {
-    String key = uri.getScheme() + END_OF_SCHEME + uri.getAuthority();
+  private synchronized FileSystem getOnce(
+      String purpose, URI uri, Optional<Configuration> completed) throws IOException {
+    String key = purpose + uri.getScheme() + END_OF_SCHEME + uri.getAuthority();
     if (!uncached.containsKey(key)) {
       uncached.put(
           key,

@@ -50,7 +50,9 @@ class BucketSettingsTest {
 
   @Test
   void takesTheMountsSettingsOnlyWithConsent() throws IOException {
-    assertThat(settings(false, MINIO)).isEmpty();
+    assertThatThrownBy(() -> settings(false, MINIO))
+        .hasMessageContaining("minio:9000")
+        .hasMessageContaining("fs.cadastre.s3.from.mount");
     assertThat(settings(true, MINIO)).isEqualTo("http://minio:9000 us-east-1 true");
     assertThat(engine.get("fs.s3a.endpoint")).isNull();
   }

@@ -101,6 +101,20 @@ class RestoredNeighboursTest {
   }
 
   @Test
+  void aTakeOverHasTheChangesAfterTheNewestBackup() {
+    run(original, "journal backup " + backups).succeeds();
+    original.stop();
+    original.with(REPOSITORY, backups.toString()).with("cadastre.master.archive.interval", "100ms");
+    awaitArchived(original.start(), backups, "/first");
+    awaitArchived(original, backups, "/second");
+    original.stop();
+
+    restore(original, backups, "--yes --take-over").start();
+
+    assertThat(original.client().exists("/second").value()).isTrue();
+  }
+
+  @Test
   void aTakeOverFromOneFolderComesAfterTheEpochsBesideIt() {
     Path first = backups.resolve(group(original));
     run(original, "journal backup " + backups).succeeds();

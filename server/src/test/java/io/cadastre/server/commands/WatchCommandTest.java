@@ -53,11 +53,13 @@ class WatchCommandTest extends CommandsAgainstMaster {
   }
 
   @Test
-  void anEmptyPositionFileIsReported() throws IOException {
+  void anEmptyPositionFileNeedsAStart() throws IOException {
     fs("mkdir", "/emptied");
     fs("feed", "create", "/emptied");
     Path file = Files.createFile(directory.resolve("emptied"));
-    assertThat(watchOnce("/emptied", file).err()).contains("is empty", "--existing");
+    tryFs("watch", "/emptied", "--once", "--position-file", file.toString())
+        .refuses(USAGE, "is empty", "--existing");
+    fs("watch", "/emptied", "--once", "--position-file", file.toString(), "--from", "now");
     assertThat(watchOnce("/emptied", file).err()).isEmpty();
   }
 
@@ -70,7 +72,7 @@ class WatchCommandTest extends CommandsAgainstMaster {
     Path file = Files.createFile(container.resolve("position"));
     assumeTrue(succeeds("mount", "--bind", onHost.toString(), file.toString()), "needs root");
     try {
-      watchOnce("/bound", file);
+      fs("watch", "/bound", "--once", "--position-file", file.toString(), "--existing");
       fs("mkdir", "/bound/new");
       assertThat(watchOnce("/bound", file).out()).contains("/bound/new");
       assertThat(watchOnce("/bound", onHost).out()).isEmpty();

@@ -136,6 +136,18 @@ class SkippedEntriesTest {
   }
 
   @Test
+  void aWatchFailsUnlessSkippedEntriesAreAllowed() {
+    start();
+    sync.load("/o", ALL);
+    sync.client.feeds().create("/o", FeedOptions.DEFAULT);
+    Shell shell = new Shell(directory, sync.master.address());
+
+    shell.run("fs", "watch", "/o", "--once").refuses(7, "not UTF-8", "--allow-skipped");
+    Said allowed = shell.run("fs", "watch", "/o", "--once", "--existing", "--allow-skipped");
+    assertThat(allowed.succeeds().out()).contains("/o/a/b/plain");
+  }
+
+  @Test
   void aCommandThatOmitsASkippedEntryExitsWith7() {
     start();
     Shell shell = new Shell(directory, sync.master.address());

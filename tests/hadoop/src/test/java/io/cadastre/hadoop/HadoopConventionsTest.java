@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FSDataOutputStream;
@@ -110,7 +111,11 @@ class HadoopConventionsTest {
     assertThat(files.setReplication(file, (short) 2)).isTrue();
     assertThat(files.setReplication(file.getParent(), (short) 2)).isFalse();
     assertThat(files.setReplication(file.suffix("-missing"), (short) 2)).isFalse();
-    assertThatThrownBy(() -> files.setTimes(file, -1, 1_000))
+    files.setTimes(file, -1, 1_000);
+    assertThat(
+            Files.getAttribute(HadoopMaster.store().resolve("attributes/file"), "lastAccessTime"))
+        .isEqualTo(FileTime.fromMillis(1_000));
+    assertThatThrownBy(() -> files.setTimes(new Path("/"), -1, 1_000))
         .isInstanceOf(UnsupportedOperationException.class);
   }
 

@@ -193,7 +193,7 @@ class GoogleMountTest {
   }
 
   @Test
-  void anExistingWritableMountOpensButCannotRelyOnConditions() {
+  void anExistingWritableMountServesReadsUntilItsOwnerAcceptsTheRisk() {
     write("a", 1);
     try (TestMaster master = startMaster()) {
       // As an earlier release, which recognized nothing.
@@ -205,9 +205,11 @@ class GoogleMountTest {
       MetadataClient client = master.client();
       assertSyncsExactly(client);
       assertThatThrownBy(() -> client.rename("/g/a", "/g/b", false)).hasMessageContaining(REASON);
+      client.updateMount("/g", MountChanges.NONE.withSet(Map.of("s3.conditions", "auto")));
+      assertThatThrownBy(() -> client.rename("/g/a", "/g/b", false)).hasMessageContaining(REASON);
       assertThat(writes).hasValue(0);
 
-      client.updateMount("/g", MountChanges.NONE.withSet(Map.of("s3.conditions", "auto")));
+      client.updateMount("/g", MountChanges.NONE.withSet(Map.of("s3.conditions", "off")));
       client.rename("/g/a", "/g/b", false);
       assertThat(google.bucket.objects(ROOT)).containsOnlyKeys(ROOT + "b");
     }

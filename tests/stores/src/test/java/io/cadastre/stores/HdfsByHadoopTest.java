@@ -12,11 +12,13 @@ import java.io.OutputStream;
 import java.net.URI;
 import java.util.EnumSet;
 import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.ChecksumException;
 import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Options.ChecksumOpt;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.hdfs.DFSTestUtil;
 import org.apache.hadoop.hdfs.client.HdfsDataOutputStream;
 import org.apache.hadoop.security.AccessControlException;
 import org.apache.hadoop.util.DataChecksum;
@@ -56,6 +58,7 @@ class HdfsByHadoopTest {
         }
         checkFailedWritersDeleteOnlyTheirOwnFiles(store, files);
         checkOptionsAndSyncsReachHdfs(store, files);
+        checkACorruptFileIsReadOnlyWithoutChecksums(store, files);
         master.client().updateMount("/data", MountChanges.NONE.withWritable(false));
         assertThatThrownBy(() -> files.setReplication(new Path("/data/two"), (short) 1))
             .hasMessageContaining("read-only");
@@ -95,6 +98,33 @@ class HdfsByHadoopTest {
     assertThat(files.getFileChecksum(file).getAlgorithmName()).endsWith("1024CRC32");
     assertThat(files.setReplication(file, (short) 2)).isTrue();
     assertThat(copies(store, "/synced")).isEqualTo(2);
+    // `hadoop fs -setrep -w` counts the hosts of each block.
+    assertThat(files.getFileBlockLocations(files.getFileStatus(file), 0, 2)[0].getNames())
+        .isEqualTo(store.cluster().files().getFileBlockLocations(inStore, 0, 2)[0].getNames());
+    files.setTimes(file, 2_000, 1_000);
+    assertThat(store.cluster().files().getFileStatus(inStore))
+        .extracting(FileStatus::getModificationTime, FileStatus::getAccessTime)
+        .containsExactly(2_000L, 1_000L);
+  }
+
+  private static void checkACorruptFileIsReadOnlyWithoutChecksums(
+      HdfsStoreFixture store, FileSystem files) throws Exception {
+    Path file = new Path("/data/corrupt");
+    Path inStore = new Path(URI.create(store.uri()).getPath() + "/corrupt");
+    store.write("corrupt", 2_000);
+    store
+        .cluster()
+        .cluster()
+        .corruptBlockOnDataNodes(DFSTestUtil.getFirstBlock(store.cluster().files(), inStore));
+
+    files.setVerifyChecksum(false);
+    try (InputStream in = files.open(file)) {
+      assertThat(in.readAllBytes()).hasSize(2_000);
+    }
+    files.setVerifyChecksum(true);
+    try (InputStream in = files.open(file)) {
+      assertThatThrownBy(in::readAllBytes).isInstanceOf(ChecksumException.class);
+    }
   }
 
   private static void checkFailedWritersDeleteOnlyTheirOwnFiles(

@@ -29,6 +29,7 @@ import io.cadastre.ufs.hdfs.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -127,6 +128,19 @@ class HdfsProxyUserTest {
     assertThatThrownBy(
             () -> admin.updateMount("/m", MountChanges.NONE.withRemove(List.of("hdfs.proxy.user"))))
         .hasMessageContaining(remedy);
+  }
+
+  @Test
+  void aMountThatWouldShowNamesDespiteAPolicyNeedsTheChoiceToo() {
+    MetadataClient admin = master.start().client();
+    Map<String, String> options = new HashMap<>();
+    options.put("dfs.namenode.inode.attributes.provider.class", "com.example.Authorizer");
+    assertThatThrownBy(
+            () -> admin.mount("/m", store.uri(), MountOptions.DEFAULT.withProperties(options)))
+        .hasMessageContainingAll("com.example.Authorizer", "hdfs.proxy.user");
+
+    options.putAll(HdfsStoreFixture.AS_MOUNTS_USER);
+    admin.mount("/m", store.uri(), MountOptions.DEFAULT.withProperties(options));
   }
 
   @Test

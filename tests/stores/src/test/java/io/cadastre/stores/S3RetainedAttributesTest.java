@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.cadastre.client.AttributeChanges;
+import io.cadastre.client.BucketKeys;
 import io.cadastre.client.CallerIdentity;
 import io.cadastre.client.CompleteOptions;
 import io.cadastre.client.FileOptions;
+import io.cadastre.client.KeyQuery;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.TreeChanges;
 import io.cadastre.core.api.proto.FileStatus;
@@ -16,6 +18,7 @@ import io.cadastre.journal.apply.RetainedRows;
 import io.cadastre.server.namespace.upkeep.RetainedExpirer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -104,6 +107,14 @@ class S3RetainedAttributesTest extends AbstractKeysTest {
 
     assertClosedToBob("t/new");
     assertFails(ErrorCode.PERMISSION_DENIED, keysOf(bob, "/m").checkRead("t/p/"));
+    BucketKeys keys = keysOf(bob, "/m");
+    KeyQuery all = KeyQuery.of("");
+    assertThat(keys.list(all.withCheckOnly(true)).join().getCheckRange()).isTrue();
+    assertFails(ErrorCode.PERMISSION_DENIED, keys.checkListed(all, Optional.of("t/new")));
+    assertFails(
+        ErrorCode.PERMISSION_DENIED, keys.checkListed(all.withAfter("t/q"), Optional.empty()));
+    keys.checkListed(all, Optional.of("s")).join();
+    keys.checkListed(all.withAfter("u"), Optional.empty()).join();
     assertThat(loaded("t").getMode()).isEqualTo(0700);
     assertThat(loaded(SECRET).getMode()).isEqualTo(0600);
   }

@@ -57,7 +57,7 @@ public final class UpdateMountOperation implements Operation {
 
   private static final String ENDPOINT = "s3.endpoint";
 
-  /** Without one of these, a writable mount may bypass its store's authorization. */
+  /** Without one of these, a mount may bypass its store's authorization. */
   private static final Set<String> CHOICES = Set.of("hdfs.proxy.user", "file.acls.ignore");
 
   /** Decides which keys of a bucket are entries. */
@@ -155,9 +155,8 @@ public final class UpdateMountOperation implements Operation {
         elsewhere
             || asksForEvents()
             || setsInheritance()
-            || (row.getWritable()
-                && (!mount.writable()
-                    || CHOICES.stream().anyMatch(name -> changes(mount, options, name))));
+            || (row.getWritable() && !mount.writable())
+            || CHOICES.stream().anyMatch(name -> changes(mount, options, name));
     if ((asks || request.getSetOptionsCount() > 0) && !mount.inactive()) {
       return new Plan.ThroughStore(
           new RootLook(context.view().mounts(), mount.mountId(), row, asks, invalidation));

@@ -2,9 +2,11 @@ package io.cadastre.server.sync.keys;
 
 import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.proto.InodeKind;
+import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.HiddenRows;
+import io.cadastre.journal.apply.RetainedRows;
 import io.cadastre.server.access.Caller;
 import io.cadastre.server.access.HiddenEntries;
 import io.cadastre.server.access.PathResolver;
@@ -16,7 +18,9 @@ import io.cadastre.server.effects.WriteLeases;
 import io.cadastre.server.mount.LoadedOwnership;
 import io.cadastre.server.sync.plan.KnownChildren;
 import io.cadastre.server.sync.plan.KnownChildren.Known;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Checks a caller's permissions for keys, in one view. An entry that is not loaded is judged by the
@@ -135,14 +139,15 @@ public record KeyAccess(AppliedView view, PathResolver resolver, Caller caller) 
 
   /** Whether a directory below this one may refuse a listing. */
   public boolean mayBeClosedBelow(long directoryId) {
-    return mayReachHidden()
-        || (!caller.superuser()
-            && (!view.hasTotals() || view.totals(directoryId).closedDirectories() > 0));
+    return !caller.superuser()
+        && (view.hasHidden()
+            || !view.hasTotals()
+            || view.totals(directoryId).closedDirectories() > 0);
   }
 
-  /** Whether an excluded directory may refuse a listing. The totals do not count those. */
+  /** Whether an excluded or deleted directory may refuse a listing. No total counts those. */
   public boolean mayReachHidden() {
-    return !caller.superuser() && view.hasHidden();
+    return !caller.superuser() && (view.hasHidden() || view.hasRetained());
   }
 
   /**
@@ -154,12 +159,44 @@ public record KeyAccess(AppliedView view, PathResolver resolver, Caller caller) 
   public void checkRange(KeyPath prefix, String after, String last) {
     KeyCursor.Range range = new KeyCursor.Range(prefix.directoryKey(), prefix.rest(), after);
     Optional<Resolution> known = checkList(prefix);
+    if (mayReachHidden()) {
+      checkRetained(prefix.mount(), range.directory() + range.namePrefix(), after, last);
+    }
     if (known.isPresent()) {
       checkBelow(known.get().path(), known.get().id(), range, last);
     } else if (mayReachHidden()) {
       Resolution hidden = withHidden(prefix.directory());
       if (hidden.isDirectory()) {
         checkHiddenBelow(hidden.path(), hidden.id(), range, last);
+      }
+    }
+  }
+
+  /** Another program may have written keys below a deleted directory again. */
+  private void checkRetained(MountPoint mount, String prefix, String after, String last) {
+    String start = NamespacePath.compareNames(after, prefix) > 0 ? after : prefix;
+    if (!start.startsWith(prefix)) {
+      return;
+    }
+    Consumer<String> check =
+        key -> {
+          NamespacePath directory = KeyPath.of(view, mount, key).get(0).directory();
+          RetainedAttributes.checkRead(view, resolve(directory), directory, true, caller);
+        };
+    check.accept(start);
+    RetainedRows.Name from = new RetainedRows.Name(mount.mountId(), start);
+    for (List<RetainedRows.Row> rows;
+        !(rows = RetainedRows.after(view, from, KnownChildren.CHUNK_ROWS)).isEmpty(); ) {
+      for (RetainedRows.Row row : rows) {
+        from = row.name();
+        if (from.mountId() != mount.mountId()
+            || !from.key().startsWith(prefix)
+            || (last != null && NamespacePath.compareNames(from.key(), last) > 0)) {
+          return;
+        }
+        if (row.body().getKind() == InodeKind.DIRECTORY) {
+          check.accept(from.key());
+        }
       }
     }
   }

@@ -27,6 +27,8 @@ import org.slf4j.LoggerFactory;
  * never waits for a login that hangs.
  */
 final class HdfsConnection implements AutoCloseable {
+  private static final String AUTHORIZER = "dfs.namenode.inode.attributes.provider.class";
+
   private static final Logger LOG = LoggerFactory.getLogger(HdfsConnection.class);
 
   /** Makes Hadoop's client: `DFSClient::new`. */
@@ -93,6 +95,12 @@ final class HdfsConnection implements AutoCloseable {
   /** Whether the mount says as whom it changes HDFS. */
   boolean hasChosenWriter() {
     return settings.impersonatesCallers().isPresent();
+  }
+
+  /** The class of a plug-in such as Ranger's, if the mount's configuration names one. */
+  Optional<String> authorizer() {
+    return Optional.of(settings.configuration().getTrimmed(AUTHORIZER, ""))
+        .filter(name -> !name.isEmpty());
   }
 
   /** Whether requests for this user need no impersonation. Logs in if necessary. */

@@ -105,6 +105,14 @@ final class HdfsUnderFileSystem implements UnderFileSystem {
               + " the caller, so the NameNode's policies, such as Ranger's, apply. With false, they"
               + " run as the mount's user, and only modes and ACLs are checked");
     }
+    if (connection.authorizer().isPresent() && !connection.hasChosenWriter()) {
+      throw new UfsException(
+          Kind.REFUSED,
+          "The NameNode's policies ("
+              + connection.authorizer().get()
+              + ") would not hide names, because Cadastre checks reads by modes and ACLs alone."
+              + " To accept that, set the option hdfs.proxy.user to true or false");
+    }
     HdfsFileStatus root;
     try {
       root = tree.look("", deadline);

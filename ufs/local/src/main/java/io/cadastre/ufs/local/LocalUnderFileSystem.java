@@ -128,7 +128,7 @@ final class LocalUnderFileSystem implements UnderFileSystem {
     begin(deadline);
     try {
       new MountCheck(tree.root(), settings.spillDirectory()).check(writable);
-      if (writable && !settings.flag(AclReader.IGNORE)) {
+      if (!settings.flag(AclReader.IGNORE)) {
         MountCheck.refuseHiddenAcls(tree.root());
       }
     } catch (IOException e) {

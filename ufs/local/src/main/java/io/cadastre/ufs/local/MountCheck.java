@@ -66,7 +66,7 @@ final class MountCheck {
 
   /**
    * A filer that keeps permissions in ACLs that it does not show can report 0777 for everything.
-   * Every user could then rename and delete with the master's rights.
+   * Every user could then list, rename and delete with the master's rights.
    *
    * @throws UfsException REFUSED
    */
@@ -78,7 +78,7 @@ final class MountCheck {
           Kind.REFUSED,
           root
               + " is writable by all users, and its file system shows no ACLs, as on a filer that"
-              + " hides them. Use NFSv4 with ACLs, or mount it read-only. If the modes alone decide"
+              + " hides them. Use NFSv4 with ACLs. If the modes alone decide"
               + " there, set the option "
               + AclReader.IGNORE
               + "=true");

@@ -59,7 +59,7 @@ class MountCheckTest {
 
   /** Like such a filer, ramfs is no known disk, and has no ACLs. */
   @Test
-  void aFileSystemThatMayHideAclsBehind0777IsWritableOnlyByChoice() throws Exception {
+  void aFileSystemThatMayHideAclsBehind0777IsMountedOnlyByChoice() throws Exception {
     Path filer = Files.createDirectory(host.resolve("filer"));
     assumeTrue(succeeds("mount", "-t", "ramfs", "none", filer.toString()), "Only root can mount");
     try {
@@ -70,7 +70,7 @@ class MountCheckTest {
 
       Files.setAttribute(filer, "unix:mode", 0777);
       assertRefused("filer", true, Kind.REFUSED);
-      check("filer", false);
+      assertRefused("filer", false, Kind.REFUSED);
       options = Map.of(AclReader.IGNORE, "true");
       check("filer", true);
     } finally {

@@ -6,17 +6,12 @@ import io.cadastre.ufs.spi.Finding;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether a mount may write to Google Cloud Storage, which applies no condition of S3 to a
- * write. A mount becomes writable only if `s3.conditions=off` accepts that. One that is writable
- * already keeps working with a warning, unless it relies on conditions. Sends nothing; thread-safe.
+ * write. A mount writes only if `s3.conditions=off` accepts that. Sends nothing; thread-safe.
  */
 public final class GoogleWrites {
-  private static final Logger LOG = LoggerFactory.getLogger(GoogleWrites.class);
 
   /** What can happen on any endpoint that enforces no condition. */
   public static final String LOSSES =
@@ -32,7 +27,6 @@ public final class GoogleWrites {
           + "=off allows writes, which are untested";
 
   private final S3Bucket bucket;
-  private final AtomicBoolean warned = new AtomicBoolean();
 
   GoogleWrites(S3Bucket bucket) {
     this.bucket = bucket;
@@ -48,24 +42,13 @@ public final class GoogleWrites {
   }
 
   /**
-   * @throws UfsException REFUSED if a mount may not become writable
+   * Call this before a mount becomes writable, and before each request that changes the bucket.
+   *
+   * @throws UfsException REFUSED
    */
   void checkWritable() {
     if (applies() && !isAccepted()) {
       throw new UfsException(Kind.REFUSED, RISK + ". " + REMEDY);
-    }
-  }
-
-  /**
-   * Call this before each request that changes the bucket.
-   *
-   * @throws UfsException REFUSED if the mount omits its own checks in favor of conditions
-   */
-  void checkChange() {
-    if (bucket.options().conditions() == Conditions.ON) {
-      checkWritable();
-    } else if (applies() && !isAccepted() && !warned.getAndSet(true)) {
-      LOG.warn("Writes are unsafe in {}: {}. {}", bucket.uriOf(""), RISK, REMEDY);
     }
   }
 

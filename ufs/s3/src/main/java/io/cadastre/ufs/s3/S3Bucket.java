@@ -602,7 +602,7 @@ public final class S3Bucket implements ObjectStore, AutoCloseable {
       Function<AwsRequestOverrideConfiguration, T> request) {
     begin(deadline);
     if (changes) {
-      google.checkChange();
+      google.checkWritable();
     }
     Attempts attempts = new Attempts(deadline.cause());
     try {

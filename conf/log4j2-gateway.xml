@@ -13,12 +13,12 @@
     <Console name="console" target="SYSTEM_ERR">
       <PatternLayout pattern="${pattern}" charset="UTF-8"/>
     </Console>
-    <RollingFile name="file" fileName="${dir}/gateway.log" filePattern="${dir}/gateway.%i.log">
+    <RollingFile name="file" filePermissions="rw-r-----" fileName="${dir}/gateway.log" filePattern="${dir}/gateway.%i.log">
       <PatternLayout pattern="${pattern}" charset="UTF-8"/>
       <SizeBasedTriggeringPolicy size="64 MB"/>
       <DefaultRolloverStrategy max="3"/>
     </RollingFile>
-    <RollingRandomAccessFile name="access-file" fileName="${dir}/gateway-access.log" filePattern="${dir}/gateway-access.%i.log"
+    <RollingRandomAccessFile name="access-file" filePermissions="rw-r-----" fileName="${dir}/gateway-access.log" filePattern="${dir}/gateway-access.%i.log"
                              immediateFlush="false">
       <PatternLayout pattern="%msg%n" charset="UTF-8"/>
       <SizeBasedTriggeringPolicy size="64 MB"/>

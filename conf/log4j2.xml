@@ -13,7 +13,7 @@
   </Properties>
 
   <Appenders>
-    <RollingFile name="file" fileName="${dir}/${node}.log" filePattern="${dir}/${node}.%i.log">
+    <RollingFile name="file" filePermissions="rw-r-----" fileName="${dir}/${node}.log" filePattern="${dir}/${node}.%i.log">
       <PatternLayout pattern="${pattern}" charset="UTF-8"/>
       <SizeBasedTriggeringPolicy size="64 MB"/>
       <DefaultRolloverStrategy max="10"/>
@@ -26,7 +26,7 @@
 
     <!-- A background thread writes audit lines in batches, so calls do not wait for the disk. Old files are not compressed,
          because compression costs about 8% of a busy leader's CPU time. -->
-    <RollingRandomAccessFile name="audit" fileName="${dir}/${node}-audit.log"
+    <RollingRandomAccessFile name="audit" filePermissions="rw-r-----" fileName="${dir}/${node}-audit.log"
                              filePattern="${dir}/${node}-audit.%i.log">
       <PatternLayout pattern="%msg%n" charset="UTF-8"/>
       <SizeBasedTriggeringPolicy size="64 MB"/>

@@ -62,6 +62,9 @@ final class Listings {
 
   /** Lists uploads or versions. The caller must be allowed to list all that a page can reach. */
   CompletableFuture<Void> forward(S3Call call) {
+    if (call.operation() == S3Operation.ListObjectVersions) {
+      Mounts.checkVersions(call.key(), call.request().bucket(), call.request().parameter("prefix"));
+    }
     boolean oneDirectory = call.request().parameter("delimiter").equals("/");
     return mounts
         .resolve(

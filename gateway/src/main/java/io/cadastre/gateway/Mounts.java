@@ -118,6 +118,19 @@ final class Mounts {
         });
   }
 
+  /** An earlier version may be of a private file that was deleted, or of a private directory. */
+  static void checkVersions(GatewayKey caller, String bucket, String key) {
+    if (!caller.allows(bucket, key, Level.VERSIONS)) {
+      throw S3Error.denied(
+          "Reading the versions of s3://"
+              + bucket
+              + "/"
+              + key
+              + " needs versions=PREFIX. This access key has "
+              + caller.grants());
+    }
+  }
+
   private static void check(GatewayKey caller, String bucket, String key, Access access) {
     if (key.getBytes(UTF_8).length > MAX_KEY_BYTES) {
       throw new S3Error(

@@ -34,6 +34,11 @@ record ObjectReads(Mounts mounts, Store store, Metrics metrics) {
   }
 
   CompletableFuture<Void> read(S3Call call) {
+    // A HEAD has no contents, and rclone sends one for the version that it has just uploaded.
+    if (call.operation() != S3Operation.HeadObject
+        && call.request().query().containsKey("versionId")) {
+      Mounts.checkVersions(call.key(), call.request().bucket(), call.request().key());
+    }
     return mounts
         .resolve(call, call.request().bucket(), call.request().key(), Mounts.Access.READ)
         .handle(

@@ -82,6 +82,9 @@ record ObjectWrites(Mounts mounts, Store store, Uploads uploads, ObjectReads rea
       throw S3Error.invalid(ForwardedHeaders.COPY_SOURCE + " must be BUCKET/KEY");
     }
     call.exchange().log().source = source;
+    if (!version.isEmpty()) {
+      Mounts.checkVersions(call.key(), parts[0], parts[1]);
+    }
     // Encoded again, so that the store reads exactly the key that is checked here.
     call.forwarded()
         .set(

@@ -42,9 +42,17 @@ public final class GatewayKeyCommand extends CliCommand {
   private List<String> writable = new ArrayList<>();
 
   @Option(
+      names = "--versions",
+      paramLabel = "PREFIX",
+      description =
+          "Like --ro, and also allow listing and reading earlier versions, even of deleted private files.")
+  private List<String> versioned = new ArrayList<>();
+
+  @Option(
       names = "--purge",
       paramLabel = "PREFIX",
-      description = "Like --rw, and also allow deleting versions of objects permanently.")
+      description =
+          "Like --rw and --versions, and also allow deleting versions of objects permanently.")
   private List<String> purgeable = new ArrayList<>();
 
   @Option(
@@ -84,7 +92,7 @@ public final class GatewayKeyCommand extends CliCommand {
   }
 
   private GatewayKey generate() {
-    if (readable.isEmpty() && writable.isEmpty() && purgeable.isEmpty()) {
+    if (readable.isEmpty() && writable.isEmpty() && versioned.isEmpty() && purgeable.isEmpty()) {
       throw CliFailure.usage(
           "A key needs a prefix. Pass --ro or --rw, such as --ro s3://lake/tables/.");
     }
@@ -92,6 +100,8 @@ public final class GatewayKeyCommand extends CliCommand {
       List<GatewayKey.Grant> grants = new ArrayList<>();
       readable.forEach(prefix -> grants.add(GatewayKey.Grant.parse(Level.RO, prefix.strip())));
       writable.forEach(prefix -> grants.add(GatewayKey.Grant.parse(Level.RW, prefix.strip())));
+      versioned.forEach(
+          prefix -> grants.add(GatewayKey.Grant.parse(Level.VERSIONS, prefix.strip())));
       purgeable.forEach(prefix -> grants.add(GatewayKey.Grant.parse(Level.PURGE, prefix.strip())));
       String user =
           Objects.requireNonNullElse(context().options().user(), context().environment().user());

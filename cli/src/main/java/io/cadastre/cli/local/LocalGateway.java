@@ -13,6 +13,7 @@ import io.cadastre.core.config.Configuration;
 import io.cadastre.core.config.ConfigurationLoader;
 import io.cadastre.core.config.FileText;
 import io.cadastre.core.config.HostPort;
+import io.cadastre.core.file.PrivateDirectory;
 import io.cadastre.core.shell.ShellWords;
 import io.cadastre.core.token.GatewayKey;
 import java.io.File;
@@ -140,7 +141,7 @@ final class LocalGateway {
             "gateway",
             "start",
             mark()));
-    Files.createDirectories(directory.logs());
+    PrivateDirectory.create(directory.logs());
     ProcessBuilder builder =
         new ProcessBuilder(command)
             .redirectInput(new File("/dev/null"))

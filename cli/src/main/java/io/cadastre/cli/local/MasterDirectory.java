@@ -2,6 +2,7 @@ package io.cadastre.cli.local;
 
 import io.cadastre.cli.base.CliFailure;
 import io.cadastre.cli.base.ClusterLocator;
+import io.cadastre.core.file.PrivateDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitResult;
@@ -46,7 +47,7 @@ record MasterDirectory(Path path) {
 
   void create() throws IOException {
     Files.createDirectories(storage());
-    Files.createDirectories(logs());
+    PrivateDirectory.create(logs());
   }
 
   /** A JVM that was killed leaves the native libraries it had unpacked; nothing else is here. */

@@ -26,16 +26,22 @@ public record GatewayKey(
 
   private static final Pattern FINAL_SEPARATOR = Pattern.compile("[,;]++$");
   private static final Pattern SECOND_PREFIX =
-      Pattern.compile("/[,;]|[,;](?:s3[an]?://|r[ow]=|purge=)");
+      Pattern.compile("/[,;]|[,;](?:s3[an]?://|r[ow]=|versions=|purge=)");
   private static final String FORM =
-      "expected ACCESS_KEY SECRET user=NAME [groups=A,B], and ro=PREFIX, rw=PREFIX or purge=PREFIX";
+      "expected ACCESS_KEY SECRET user=NAME [groups=A,B], and ro=PREFIX, rw=PREFIX, versions=PREFIX or purge=PREFIX";
 
-  /** What a grant allows. Each level includes those before it. */
+  /** What a grant allows. Each level includes reads. */
   public enum Level {
     RO,
     RW,
-    /** Also deleting versions, which cannot be undone. */
-    PURGE
+    /** Reading and listing earlier versions, whose permissions the cluster does not know. */
+    VERSIONS,
+    /** All others, and deleting versions, which cannot be undone. */
+    PURGE;
+
+    boolean includes(Level needed) {
+      return this == needed || this == PURGE || needed == RO;
+    }
   }
 
   /**
@@ -130,7 +136,7 @@ public record GatewayKey(
           user = field[1];
         }
         case "groups" -> groups.addAll(groupsOf(word));
-        case "ro", "rw", "purge" -> {
+        case "ro", "rw", "versions", "purge" -> {
           require(
               !TypedText.has(word, SECOND_PREFIX),
               "write ro= or rw= before each prefix, or put a prefix with a comma or semicolon in quotes");
@@ -140,7 +146,7 @@ public record GatewayKey(
             throw new IllegalArgumentException(
                 "word "
                     + (i + 3)
-                    + " does not start with user=, groups=, ro=, rw= or purge=; put a value with spaces in double quotes");
+                    + " does not start with user=, groups=, ro=, rw=, versions= or purge=; put a value with spaces in double quotes");
       }
     }
     return Optional.of(
@@ -168,7 +174,7 @@ public record GatewayKey(
             grant ->
                 grant.isIn(bucket)
                     && key.startsWith(grant.prefix())
-                    && grant.level().compareTo(needed) >= 0);
+                    && grant.level().includes(needed));
   }
 
   /** Whether any grant is in this bucket. */

@@ -1,5 +1,6 @@
 package io.cadastre.journal.backup;
 
+import io.cadastre.core.file.PrivateDirectory;
 import io.cadastre.core.repository.RepositoryFiles;
 import io.cadastre.journal.snapshot.DirectoryTree;
 import java.io.IOException;
@@ -150,7 +151,7 @@ public final class DirectoryFiles implements RepositoryFiles {
     if (parent != null) {
       makeDirectories(parent);
     }
-    Files.createDirectories(directory);
+    PrivateDirectory.create(directory);
     if (parent != null) {
       DirectoryTree.sync(parent);
     }

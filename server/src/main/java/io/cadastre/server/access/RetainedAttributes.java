@@ -1,5 +1,7 @@
 package io.cadastre.server.access;
 
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.path.NamespacePath;
@@ -58,14 +60,54 @@ public final class RetainedAttributes {
     }
   }
 
-  /** An upload gets the retained owner, so a sticky directory reserves the name for that user. */
+  /** An upload gets the retained permissions, so its writer must be able to read it. */
   public static void checkUpload(AppliedView view, Resolution file, Caller caller) {
-    if (!file.exists() && file.parentExists()) {
-      permissionsOf(view, file.path(), false)
-          .ifPresent(
-              body ->
-                  Permissions.checkSticky(
-                      caller, file.path(), file.parent().access(), InodeAccess.of(body)));
+    if (file.exists()) {
+      return;
     }
+    permissionsOf(view, file.path(), false)
+        .map(InodeAccess::of)
+        .ifPresent(
+            retained -> {
+              if (file.parentExists()) {
+                Permissions.checkSticky(caller, file.path(), file.parent().access(), retained);
+              }
+              if (!Permissions.allows(caller, retained, Permissions.READ)) {
+                throw new MetadataException(
+                        ErrorCode.PERMISSION_DENIED,
+                        "Permission denied: another program has deleted this private file of "
+                            + retained.owner()
+                            + ", and may write it again. Use another name, or have the owner open"
+                            + " it with `cadastre fs chmod -R` on its directory")
+                    .with("path", file.path());
+              }
+            });
+  }
+
+  /** Closes a new file to those who could not read the deleted file of its name. */
+  public static InodeBody narrowed(AppliedView view, NamespacePath path, InodeBody file) {
+    return permissionsOf(view, path, false)
+        .map(
+            old ->
+                file.toBuilder()
+                    .setMode(file.getMode() & old.getMode())
+                    .setGroup(old.getGroup())
+                    .build())
+        .orElse(file);
+  }
+
+  /** Whether any name below a directory has retained attributes. */
+  public static boolean areBelow(AppliedView view, NamespacePath directory) {
+    return view.hasRetained()
+        && nameOf(view, directory, true)
+            .filter(
+                top ->
+                    RetainedRows.after(view, top, 1).stream()
+                        .map(RetainedRows.Row::name)
+                        .anyMatch(
+                            next ->
+                                next.mountId() == top.mountId()
+                                    && next.key().startsWith(top.key())))
+            .isPresent();
   }
 }

@@ -11,6 +11,7 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.access.HiddenEntries;
 import io.cadastre.server.access.Resolution;
+import io.cadastre.server.access.RetainedAttributes;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.service.ChangeSyncs;
 import io.cadastre.server.sync.service.SyncService;
@@ -109,7 +110,22 @@ final class ChangeRun {
     return NOTHING
         .thenCompose(unused -> syncAncestors())
         .thenCompose(unused -> each(paths, this::syncFirst))
-        .thenCompose(unused -> syncDeleted());
+        .thenCompose(unused -> syncDeleted())
+        .thenCompose(unused -> syncRenamed());
+  }
+
+  /** Retained attributes stay at their path, so a name that has returned must take them first. */
+  private CompletableFuture<String> syncRenamed() {
+    if (!request.hasRename()) {
+      return NOTHING;
+    }
+    NamespacePath source = NamespacePath.of(request.getRename().getSource());
+    try (AppliedView view = leadership.view()) {
+      if (!RetainedAttributes.areBelow(view, source)) {
+        return NOTHING;
+      }
+    }
+    return syncs().beforeDelete(call, source, SyncDepth.ALL, StoreDifference.NOW);
   }
 
   private CompletableFuture<String> syncFirst(NamespacePath path) {

@@ -28,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
  * the sync interval. Its steps run one after the other, and never block.
  */
 final class StoreDifference {
-  private static final SyncOptions NOW =
+  static final SyncOptions NOW =
       SyncOptions.newBuilder().setIntervalMillis(MountFreshness.EXACT).build();
 
   /** The namespace has allowed the change, so a store that responds with one of these differs. */

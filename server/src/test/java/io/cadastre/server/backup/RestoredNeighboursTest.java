@@ -14,6 +14,8 @@ import io.cadastre.ufs.spi.UfsException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.Awaitility;
@@ -89,6 +91,20 @@ class RestoredNeighboursTest {
       copy.stop();
       run(copy, "quorum recover --yes --dir " + copy.directory().resolve("data")).succeeds();
       awaitArchived(copy.start(), backups, "/d");
+    }
+  }
+
+  @Test
+  void otherLocalUsersCanReadNeitherTheStorageNorABackup() throws IOException {
+    Path storage = original.directory().resolve("data");
+    original.stop();
+    Files.setAttribute(storage, "unix:mode", 0755);
+
+    run(original.start(), "journal backup " + backups).succeeds();
+
+    for (Path closed : List.of(storage, backups.resolve(group(original)))) {
+      assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(closed)))
+          .endsWith("---");
     }
   }
 

@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -116,6 +117,31 @@ class GatewayTest {
 
     lake.s3.deleteObjects(call -> call.bucket(BUCKET).delete(all -> all.objects(version)));
     assertListed("alice/versioned", 0);
+  }
+
+  @Test
+  void readingAVersionNeedsItsOwnGrant() {
+    String key = ROOT + "alice/history";
+    lake.put(lake.s3, "alice/history", "old");
+    List<Consumer<S3Client>> reads =
+        List.of(
+            s3 -> s3.getObjectAsBytes(call -> call.bucket(BUCKET).key(key).versionId("null")),
+            s3 -> s3.listObjectVersions(call -> call.bucket(BUCKET).prefix(key)),
+            s3 ->
+                s3.copyObject(
+                    call ->
+                        call.sourceBucket(BUCKET)
+                            .sourceKey(key)
+                            .sourceVersionId("null")
+                            .destinationBucket(BUCKET)
+                            .destinationKey(key + "-copy")));
+
+    try (S3Client alice = client(lake.gateway.url(), ALICE, SECRET)) {
+      for (Consumer<S3Client> read : reads) {
+        assertThatThrownBy(() -> read.accept(alice)).hasMessageContaining("needs versions=PREFIX");
+      }
+    }
+    reads.get(0).accept(lake.s3);
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.cadastre.stores;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.cadastre.client.AttributeChanges;
@@ -131,18 +132,40 @@ class S3RetainedAttributesTest extends AbstractKeysTest {
     assertThat(loaded(SECRET).getMode()).isEqualTo(0600);
   }
 
-  @Test
-  void anUploadDoesNotTakeOverTheRewrittenObject() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aUserWhoCouldNotReadTheFileCannotWriteItsName(boolean overwrite) {
     startWithSecret("t/p/other");
     client.setAttributes("/m/t/p", AttributeChanges.NONE.mode(0777));
     removeAndSync(SECRET);
-    bob.createFile("/m/" + SECRET, FileOptions.DEFAULT.withOverwrite(true));
 
+    assertThatThrownBy(
+            () -> bob.createFile("/m/" + SECRET, FileOptions.DEFAULT.withOverwrite(overwrite)))
+        .hasMessageContaining("private file of alice");
+    assertFails(ErrorCode.PERMISSION_DENIED, keysOf(bob, "/m").beginWrite(List.of(SECRET)));
+  }
+
+  @Test
+  void anExclusiveCreateKeepsTheNamePrivate() {
+    startWithSecret("t/p/other");
+    removeAndSync(SECRET);
+
+    client.createFile("/m/" + SECRET, FileOptions.DEFAULT);
     put(SECRET);
-    bob.completeFile("/m/" + SECRET, CompleteOptions.DEFAULT.withOverwrite(true));
+    client.completeFile("/m/" + SECRET, CompleteOptions.DEFAULT);
 
     assertClosedToBob(SECRET);
-    assertThat(retained()).isEmpty();
+  }
+
+  @Test
+  void aRewrittenFileStaysPrivateIfItsDirectoryIsRenamedBeforeItIsLoaded() {
+    startWithSecret("t/p/other");
+    removeAndSync(SECRET);
+    put(SECRET);
+
+    client.rename("/m/t/p", "/m/t/q", false);
+
+    assertThat(loaded("t/q/secret").getMode()).isEqualTo(0600);
   }
 
   @Test

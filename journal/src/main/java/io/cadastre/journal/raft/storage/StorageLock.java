@@ -2,6 +2,7 @@ package io.cadastre.journal.raft.storage;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.file.PrivateDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -39,6 +40,7 @@ public final class StorageLock implements AutoCloseable {
       throw new MetadataException(ErrorCode.NOT_FOUND, "The storage directory does not exist")
           .with("directory", storage);
     }
+    PrivateDirectory.restrict(storage);
     FileChannel channel = null;
     FileLock lock = null;
     try {

@@ -17,6 +17,7 @@ import io.cadastre.server.access.Caller;
 import io.cadastre.server.access.PathResolver;
 import io.cadastre.server.access.Permissions;
 import io.cadastre.server.access.Resolution;
+import io.cadastre.server.access.RetainedAttributes;
 import io.cadastre.server.effects.LeaseWriters;
 import io.cadastre.server.effects.WriteLeases;
 import io.cadastre.server.lock.LockRequest;
@@ -132,6 +133,7 @@ public final class CreateFileOperation implements Operation {
           "complete", "a file on a mount is completed once its bytes are in the store");
     }
     LeaseWriters.checkMayJoin(context.view(), resolution, context.caller());
+    RetainedAttributes.checkUpload(context.view(), resolution, context.caller());
     PermissionRules rules = mount.map(stores::permissionRules).orElse(PermissionRules.COMMON);
     ParentDirectories.Made made =
         ParentDirectories.make(
@@ -141,6 +143,7 @@ public final class CreateFileOperation implements Operation {
             made.acl(),
             NewInode.body(context, InodeKind.FILE, mode.mode(), made.group(), xattrs)
                 .setIncomplete(!complete));
+    file = RetainedAttributes.narrowed(context.view(), path, file);
     if (mount.isPresent()) {
       return new Plan.ThroughStore(
           stores.create(
@@ -160,6 +163,17 @@ public final class CreateFileOperation implements Operation {
         records, Done.newBuilder().setInodeId(file.getId()).setChanged(true).build());
   }
 
+  private void checkMayTakeOver(Caller caller, InodeAccess old) {
+    if (!Permissions.owns(caller, old) && !Permissions.allows(caller, old, Permissions.READ)) {
+      throw new MetadataException(
+              ErrorCode.PERMISSION_DENIED,
+              "Permission denied: the file would stay with its owner "
+                  + old.owner()
+                  + ", who could read this private upload. Delete it first, or use another name")
+          .with("path", path);
+    }
+  }
+
   private Plan prepareUpload(PlanContext context, MountResolution mount, Resolution file) {
     if (file.exists()) {
       DeleteOperation.checkMayRemove(context, path, file.parent(), file.body());
@@ -168,6 +182,9 @@ public final class CreateFileOperation implements Operation {
     // A replaced file keeps its mode, whatever the writer's umask is.
     boolean keepsMode = file.exists() && mode.unmasked() == RequestedMode.FILE.unmasked();
     int leased = keepsMode ? NewInode.FILE_MODE : mode.mode();
+    if (file.exists() && (leased & Permissions.READ) == 0) {
+      checkMayTakeOver(context.caller(), InodeAccess.of(file.body()));
+    }
     return new Plan.ThroughStore(
         stores.prepareUpload(
             context,

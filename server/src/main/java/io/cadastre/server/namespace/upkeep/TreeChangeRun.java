@@ -77,6 +77,8 @@ final class TreeChangeRun {
   /** Null until all entries are changed. */
   private RetainedChange retained;
 
+  private boolean walks;
+
   private String condition = "";
   private long notedMillis;
   private boolean cancelled;
@@ -148,7 +150,12 @@ final class TreeChangeRun {
     }
     try {
       condition = condition();
-      if (batch.isEmpty() && (retained != null || !begin()) && changeRetained()) {
+      // A name can be deleted or return during the walk, so its row is changed before and after.
+      if (!walks) {
+        walks = changeRetained();
+        retained = walks ? null : retained;
+      }
+      if (walks && batch.isEmpty() && (retained != null || !begin()) && changeRetained()) {
         ending = PutTask.State.DONE;
       }
     } catch (MetadataException e) {

@@ -103,6 +103,9 @@ final class SharedDirectory {
     claimAsBob(at(key));
     CreateFile.Builder create = CreateFile.newBuilder().setPath(at(key)).setOverwrite(true);
     boolean begun = call(ALICE, CallRequest.newBuilder().setCreateFile(create.setMode(0600)));
+    if (!begun && isClosedToAlice(key)) {
+      return;
+    }
     world.invariants.check(Invariant.WRITERS, begun, "alice cannot begin the upload");
     claimAsBob(at(key));
     writeForeign(key);
@@ -122,6 +125,11 @@ final class SharedDirectory {
                   .setRename(Rename.newBuilder().setSource(at(key)).setDestination(at(key + "2"))));
     }
     checkObjects();
+  }
+
+  private boolean isClosedToAlice(String key) {
+    FileStatus file = world.client.getStatus(at(key)).value();
+    return !file.getOwner().equals(ALICE) && (file.getMode() & 04) == 0;
   }
 
   private void claimAsBob(String path) {

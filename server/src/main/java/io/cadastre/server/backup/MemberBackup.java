@@ -5,6 +5,7 @@ import io.cadastre.core.api.proto.BackupStatus;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.IoErrors;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.file.PrivateDirectory;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.repository.RepositoryFiles;
 import io.cadastre.core.thread.Threads;
@@ -218,7 +219,7 @@ public final class MemberBackup implements AutoCloseable {
 
   private void create(Path directory) {
     try {
-      Files.createDirectories(directory);
+      PrivateDirectory.create(directory);
       DirectoryTree.sync(directory.getParent());
     } catch (IOException e) {
       throw new MetadataException(

@@ -142,6 +142,7 @@ class GatewayTest {
       }
     }
     reads.get(0).accept(lake.s3);
+    lake.deleteAll(lake.s3, "alice/history");
   }
 
   @Test

@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.EnumSet;
 import org.apache.hadoop.fs.CreateFlag;
+import org.apache.hadoop.fs.permission.FsAction;
 import org.apache.hadoop.fs.permission.FsCreateModes;
 import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.hdfs.DFSClient;
@@ -106,9 +107,12 @@ final class HdfsFiles extends FilesOfStore {
     }
   }
 
+  /** A backup has every name, so a directory that all users could enter is closed instead. */
   private FsPermission mode(boolean directory) {
     FsPermission all = directory ? FsPermission.getDirDefault() : FsPermission.getFileDefault();
-    return FsCreateModes.applyUMask(all, FsPermission.getUMask(connection.configuration()));
+    FsPermission umask = FsPermission.getUMask(connection.configuration());
+    boolean opensToAll = directory && !umask.getOtherAction().implies(FsAction.EXECUTE);
+    return opensToAll ? new FsPermission("700") : FsCreateModes.applyUMask(all, umask);
   }
 
   /** Onto disks: `SYNC_BLOCK` has data nodes sync what is closed. */

@@ -1,5 +1,6 @@
 package io.cadastre.ufs.local;
 
+import io.cadastre.core.file.PrivateDirectory;
 import io.cadastre.ufs.spi.FilesOfStore;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsException;
@@ -88,6 +89,7 @@ final class LocalFiles extends FilesOfStore {
     Path path = tree.locate(directory);
     try {
       calls.createDirectory(path);
+      PrivateDirectory.restrict(path);
     } catch (FileAlreadyExistsException e) {
       // By somebody else just now.
     }

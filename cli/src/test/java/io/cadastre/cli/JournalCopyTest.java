@@ -70,6 +70,43 @@ class JournalCopyTest {
   }
 
   @Test
+  void theEmptyMountPointOfACopyIsRefusedUntilInit() throws IOException {
+    Path vault = Files.createDirectory(copy.resolve("vault"));
+    assertThat(journal("copy --from SOURCE --to COPY/vault").exit()).isZero();
+    Files.move(vault, copy.resolve("unmounted"));
+    Files.createDirectory(vault);
+    CliRunner.Result refused = journal("copy --from SOURCE --to COPY/vault");
+    assertThat(refused.exit()).isEqualTo(2);
+    assertThat(refused.err()).contains("is mounted", "--init");
+    assertThat(vault).isEmptyDirectory();
+
+    assertThat(journal("copy --from SOURCE --to COPY/vault --init").exit()).isZero();
+    assertThat(journal("copy --from SOURCE --to COPY/vault").exit()).isZero();
+    Files.move(vault, copy.resolve("new"));
+    Files.move(copy.resolve("unmounted"), vault);
+    assertThat(journal("copy --from SOURCE --to COPY/vault").err()).contains("another repository");
+  }
+
+  @Test
+  void aHostThatCannotRememberItsCopyWarns() throws IOException {
+    Files.createFile(directory.resolve(".local"));
+    CliRunner.Result result = journal("copy --from SOURCE --to COPY");
+    assertThat(result.exit()).isZero();
+    assertThat(result.out()).contains("XDG_STATE_HOME");
+  }
+
+  @Test
+  void anotherSourceIsRefusedUntilInit() throws IOException {
+    Files.createDirectory(copy.resolve("00000000-0000-4000-8000-00000000f002"));
+    CliRunner.Result refused = journal("copy --from SOURCE --to COPY");
+    assertThat(refused.exit()).isEqualTo(7);
+    assertThat(refused.out()).contains("is not the source of the earlier runs", "--init");
+    assertThat(copy.resolve(CLUSTER)).doesNotExist();
+    assertThat(journal("copy --from SOURCE --to COPY --init").exit()).isZero();
+    assertThat(journal("copy --from SOURCE --to COPY").exit()).isZero();
+  }
+
+  @Test
   void aRunWithoutLocksOnALockedCopyWarns() throws IOException {
     Files.createFile(Files.createDirectory(copy.resolve("copy-locks")).resolve("COMPLIANCE-1"));
     assertThat(journal("copy --from SOURCE --to COPY").out()).contains("Without --lock");

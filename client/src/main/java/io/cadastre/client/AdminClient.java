@@ -161,6 +161,17 @@ public final class AdminClient {
    * @param options the store's options, as for a mount
    */
   public BackupStatus startBackup(String master, String repository, Map<String, String> options) {
+    return startBackup(master, repository, options, false);
+  }
+
+  /**
+   * As {@link #startBackup(String, String, Map)}.
+   *
+   * @param initializes whether the configured repository may be empty, or another one than the
+   *     cluster has used so far. The cluster then continues in that repository
+   */
+  public BackupStatus startBackup(
+      String master, String repository, Map<String, String> options, boolean initializes) {
     BackupStatus begun =
         calls.at(
             engine.master(master),
@@ -169,6 +180,7 @@ public final class AdminClient {
                 .setRepository(repository)
                 .putAllOptions(options)
                 .setCreateDirectory(true)
+                .setInitialize(initializes)
                 .build());
     throwIf(begun.hasError(), begun.getError());
     return begun;

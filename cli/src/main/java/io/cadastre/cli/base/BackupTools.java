@@ -125,9 +125,19 @@ public interface BackupTools {
   /** Looks for backups that are older than this, and for what nobody needs then. */
   Prune prune(Place repository, Duration keep);
 
-  /** The options of `journal copy`. */
+  /**
+   * The options of `journal copy`.
+   *
+   * @param initializes whether the source and the copy may differ from those of earlier runs
+   * @param stateDirectory where this host remembers its copies
+   */
   record CopySettings(
-      Duration keep, Optional<Duration> lock, ObjectLock.Mode lockMode, boolean verifies) {}
+      Duration keep,
+      Optional<Duration> lock,
+      ObjectLock.Mode lockMode,
+      boolean verifies,
+      boolean initializes,
+      Path stateDirectory) {}
 
   /**
    * The result of a copy.

@@ -37,6 +37,13 @@ final class JournalBackupCommand extends CliCommand {
       description = "The running master that writes the backup. Default: a follower.")
   private String master;
 
+  @Option(
+      names = "--init",
+      description =
+          "Start a new repository at the configured location, if that is empty or holds another"
+              + " repository than before. Scheduled backups and the log archive continue there.")
+  private boolean init;
+
   @Parameters(
       arity = "0..1",
       paramLabel = "REPOSITORY",
@@ -59,10 +66,13 @@ final class JournalBackupCommand extends CliCommand {
                     client.admin(),
                     ClientFactory.timeout(context(), address),
                     output()::progressAnywhere)
-                .run(place.of(context(), repository, client.admin()), master);
+                .run(place.of(context(), repository, client.admin()), master, init);
         JournalRestoreCommand.print(output(), json(), result.report());
         return result.confirmed() ? ExitCodes.OK : ExitCodes.PARTIAL;
       }
+    }
+    if (init) {
+      throw CliFailure.usage("--init and --dir cannot be combined: --init needs a running cluster");
     }
     if (master != null) {
       throw CliFailure.usage(

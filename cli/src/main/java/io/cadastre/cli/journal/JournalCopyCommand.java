@@ -2,6 +2,7 @@ package io.cadastre.cli.journal;
 
 import io.cadastre.cli.base.BackupTools;
 import io.cadastre.cli.base.CliCommand;
+import io.cadastre.cli.base.CliEnvironment;
 import io.cadastre.cli.base.CliFailure;
 import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.core.config.DurationType;
@@ -26,7 +27,7 @@ import picocli.CommandLine.Option;
       "Needs no master, and only reads the source. Verifies each file that it copies, and resumes"
           + " after an interruption. Run one at a time for each copy.",
       "Exit code: 0 if the copy is up to date, 1 if it is older than --max-age, 5 if a request"
-          + " failed, 7 if the source is empty, a file is damaged, or the newest log has a gap."
+          + " failed, 7 if the source is empty or another one, a file is damaged, or the newest log has a gap."
     })
 final class JournalCopyCommand extends CliCommand {
   @Option(
@@ -96,6 +97,13 @@ final class JournalCopyCommand extends CliCommand {
               + " and report all gaps in the log.")
   private boolean verify;
 
+  @Option(
+      names = "--init",
+      description =
+          "Accept a source or a directory for the copy that is not that of the earlier runs. Pass it"
+              + " once, and never in a schedule.")
+  private boolean init;
+
   @Override
   protected ExitCodes run() {
     if (lock == null && lockMode != null) {
@@ -108,7 +116,9 @@ final class JournalCopyCommand extends CliCommand {
             retention(keep, "--keep"),
             Optional.ofNullable(lock).map(text -> retention(text, "--lock")),
             lockMode == null ? ObjectLock.Mode.COMPLIANCE : lockMode,
-            verify);
+            verify,
+            init,
+            stateDirectory());
     BackupTools.Place source = place.of(context(), from);
     BackupTools.Place copy = RepositoryPlace.ofCopy(context(), to, toOptions);
     requireSeparate(source, copy);
@@ -127,6 +137,15 @@ final class JournalCopyCommand extends CliCommand {
                   + ". Check its backups with `cadastre report`, or pass --retired if it no longer runs");
     }
     return tooOld.isEmpty() ? copied.exit() : ExitCodes.NO;
+  }
+
+  private Path stateDirectory() {
+    CliEnvironment environment = context().environment();
+    return environment
+        .variable("XDG_STATE_HOME")
+        .map(Path::of)
+        .orElse(environment.home().resolve(".local/state"))
+        .resolve("cadastre");
   }
 
   private List<String> olderThan(Duration age, BackupTools.Copied copied) {

@@ -47,9 +47,10 @@ final class OnlineBackup {
   /**
    * @param name of the master that writes; null for a follower
    */
-  Result run(BackupTools.Place repository, String name) throws InterruptedException {
+  Result run(BackupTools.Place repository, String name, boolean initializes)
+      throws InterruptedException {
     NodeAnswer writer = writer(name);
-    admin.startBackup(writer.master(), repository.uri(), repository.options());
+    admin.startBackup(writer.master(), repository.uri(), repository.options(), initializes);
     CompletableFuture<CheckStateResult> check = CompletableFuture.supplyAsync(admin::checkState);
     BackupStatus status = status(writer);
     while (status.getState().equals("WAITING") || status.getState().equals("RUNNING")) {

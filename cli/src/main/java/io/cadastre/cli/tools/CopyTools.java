@@ -24,26 +24,33 @@ final class CopyTools {
     long now = System.currentTimeMillis();
     Optional<ObjectLock> lock =
         settings.lock().map(period -> RepositoryCopy.lockFor(settings.lockMode(), period, now));
+    KnownCopy known = new KnownCopy(copy, settings.stateDirectory());
+    if (!settings.initializes()) {
+      known.require();
+    }
     RepositoryCopy run =
         new RepositoryCopy(
             source,
             copy,
-            new RepositoryCopy.Settings(settings.keep(), lock, settings.verifies()),
+            new RepositoryCopy.Settings(
+                settings.keep(), lock, settings.verifies(), settings.initializes()),
             progress);
     RepositoryCopy.Result result = run.run(now);
-    List<String> lines = lines(result, lock);
+    List<String> warnings = new ArrayList<>(result.warnings());
+    known.remember().ifPresent(warnings::add);
     if (lock.isEmpty() && run.wasLocked()) {
-      lines.add(
-          "WARNING: The copy was locked. Without --lock, new files get no lock, and the old locks expire");
+      warnings.add(
+          "The copy was locked. Without --lock, new files get no lock, and the old locks expire");
     }
     ExitCodes failure = result.requestFailed() ? ExitCodes.UNAVAILABLE : ExitCodes.PARTIAL;
     return new BackupTools.Copied(
-        new BackupTools.Report(lines, json(result, lock)),
+        new BackupTools.Report(lines(result, lock, warnings), json(result, lock, warnings)),
         result.recoveryPoints(),
         result.problems().isEmpty() ? ExitCodes.OK : failure);
   }
 
-  private static List<String> lines(RepositoryCopy.Result result, Optional<ObjectLock> lock) {
+  private static List<String> lines(
+      RepositoryCopy.Result result, Optional<ObjectLock> lock, List<String> warnings) {
     List<String> lines = new ArrayList<>();
     lines.add(
         "Copied "
@@ -64,12 +71,13 @@ final class CopyTools {
         .recoveryPoints()
         .forEach(
             (id, millis) -> lines.add("The copy has cluster " + id + " up to " + Json.utc(millis)));
-    result.warnings().forEach(warning -> lines.add("WARNING: " + warning));
+    warnings.forEach(warning -> lines.add("WARNING: " + warning));
     result.problems().forEach(problem -> lines.add("PROBLEM: " + problem));
     return lines;
   }
 
-  private static Json json(RepositoryCopy.Result result, Optional<ObjectLock> lock) {
+  private static Json json(
+      RepositoryCopy.Result result, Optional<ObjectLock> lock, List<String> warnings) {
     return Json.object()
         .put("backups", result.backups())
         .put("chunks", result.chunks())
@@ -86,7 +94,7 @@ final class CopyTools {
                 Json.object()
                     .put("clusterId", point.getKey())
                     .time("recoveryPoint", point.getValue()))
-        .put("warnings", result.warnings())
+        .put("warnings", warnings)
         .put("problems", result.problems());
   }
 }

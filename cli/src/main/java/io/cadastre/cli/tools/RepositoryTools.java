@@ -534,6 +534,11 @@ final class RepositoryTools implements BackupTools {
                     + RecoveryTools.GOES_ON
                 : " of a new cluster, without tokens. Its mounts are inactive: it sends no requests to their"
                     + " stores until you run `cadastre fs update-mount --activate`."));
+    if (!preview.revokedTokens().isEmpty()) {
+      lines.add(
+          "These tokens are removed, because they were or may have been revoked after that point: "
+              + String.join(", ", preview.revokedTokens()));
+    }
     lines.add(
         "Every master in cadastre.cluster.members starts as a voter. To have readers again, run"
             + " `cadastre quorum demote NAME` afterwards.");
@@ -564,6 +569,7 @@ final class RepositoryTools implements BackupTools {
                             .put("clusterId", old.clusterId())
                             .time("lastChange", preview.replacedMillis()))
                 .orElse(null))
+        .put("removedTokens", List.copyOf(preview.revokedTokens()))
         .put("neededBytes", preview.neededBytes())
         .put("freeBytes", preview.freeBytes());
   }

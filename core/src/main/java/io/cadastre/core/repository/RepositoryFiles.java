@@ -20,8 +20,15 @@ public interface RepositoryFiles extends AutoCloseable {
    *
    * @param bytes the size; 0 for a directory
    * @param modifiedMillis by the wall clock of the store that holds the files; 0 if it is unknown
+   * @param isArchived whether the file is in an archive storage class, in which reads fail
    */
-  record Entry(String name, boolean isDirectory, long bytes, long modifiedMillis) {}
+  record Entry(
+      String name, boolean isDirectory, long bytes, long modifiedMillis, boolean isArchived) {
+    /** An entry that is not archived. */
+    public Entry(String name, boolean isDirectory, long bytes, long modifiedMillis) {
+      this(name, isDirectory, bytes, modifiedMillis, false);
+    }
+  }
 
   /** Lists a directory's files and subdirectories in name order; empty if it does not exist. */
   List<Entry> list(String directory) throws IOException;

@@ -20,7 +20,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The family `events`: the position and the state of each event source, by its name. */
+/**
+ * The family `events`: the position and the state of each event source, by its name. It also holds
+ * the {@link RepositoryRows}.
+ */
 public final class EventRows extends ReplicatedTable<EventRows.Mounts> {
   public static final EventRows TABLE = new EventRows();
 
@@ -44,7 +47,10 @@ public final class EventRows extends ReplicatedTable<EventRows.Mounts> {
     List<PutEventSource> all = new ArrayList<>();
     try (RowCursor sources = rows.scan(Family.EVENTS, new byte[0], null)) {
       for (; sources.valid(); sources.next()) {
-        all.add(parse(sources.value()));
+        PutEventSource row = parse(sources.value());
+        if (!row.getName().startsWith(RepositoryRows.PREFIX)) {
+          all.add(row);
+        }
       }
     }
     return all;

@@ -21,7 +21,8 @@ import java.util.Set;
 
 /**
  * The access tokens: the family `tokens`. A key is a token id in UTF-8, and a value is a {@link
- * PutToken}. A recovered cluster keeps the tokens; a clone starts by removing them.
+ * PutToken}. A recovered cluster keeps the tokens that were not revoked; a clone starts by removing
+ * them.
  */
 public final class TokenRows extends ReplicatedTable<TokenTable> {
   public static final TokenRows TABLE = new TokenRows();

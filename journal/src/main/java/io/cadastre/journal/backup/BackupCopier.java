@@ -65,7 +65,9 @@ final class BackupCopier {
     if (known.isPresent() && !known.get().manifest().name().equals(manifest.name())) {
       throw transfer.refused(file, "differs from the manifest that was copied earlier");
     }
-    if (known.isPresent() && known.get().backup().isWhole()) {
+    if (known.isPresent()
+        && known.get().backup().isWhole()
+        && held.archivedChunk(known.get().backup()).isEmpty()) {
       return;
     }
     Backup backup = BackupFolder.read(transfer.source, folder, id, manifest).orElse(null);
@@ -93,7 +95,9 @@ final class BackupCopier {
     held.add(backup);
     if (known.isPresent()) {
       transfer.warnings.add(
-          "Backup " + id + " of the copy was damaged, and has been repaired from the source");
+          "Backup "
+              + id
+              + " of the copy was damaged or archived, and has been repaired from the source");
     } else {
       transfer.backups.incrementAndGet();
     }

@@ -44,7 +44,8 @@ final class BackupFolder {
       manifestFile(files, folder, id).ifPresent(file -> manifests.put(id, file));
     }
     for (int format = 1; format <= Manifest.FORMAT && !manifests.isEmpty(); format++) {
-      ChunkFiles.addAll(files, folder, format, chunks);
+      // A chunk in an archive storage class counts, because an operator may have retrieved it.
+      ChunkFiles.list(files, folder, format, (path, entry) -> chunks.add(path, entry.bytes()));
     }
   }
 

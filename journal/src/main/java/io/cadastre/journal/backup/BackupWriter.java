@@ -160,7 +160,7 @@ public final class BackupWriter {
 
   /** A pruning may have removed a reused chunk during the scan or the wait for confirmation. */
   private void requireAll(Backup backup) throws IOException {
-    FileSet listed = ChunkFiles.addAll(files, folder, backup.manifest().format(), new FileSet());
+    FileSet listed = ChunkFiles.readable(files, folder, backup.manifest().format());
     ChunkCursor chunks = new ChunkCursor(files, backup);
     while (chunks.hasNext()) {
       Manifest.Chunk chunk = chunks.next();

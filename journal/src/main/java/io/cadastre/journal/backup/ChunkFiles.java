@@ -68,10 +68,18 @@ final class ChunkFiles {
         .toList();
   }
 
-  /** Adds the files of one format, with their sizes, to a set, and returns that set. */
-  static FileSet addAll(RepositoryFiles files, String folder, int format, FileSet set)
-      throws IOException {
-    list(files, folder, format, (path, entry) -> set.add(path, entry.bytes()));
+  /** The files of one format that can be read, with their sizes. */
+  static FileSet readable(RepositoryFiles files, String folder, int format) throws IOException {
+    FileSet set = new FileSet();
+    list(
+        files,
+        folder,
+        format,
+        (path, entry) -> {
+          if (!entry.isArchived()) {
+            set.add(path, entry.bytes());
+          }
+        });
     return set;
   }
 

@@ -6,7 +6,8 @@ import java.util.Arrays;
 
 /**
  * Puts chunks and chunk lists into a repository, unless it has them. It reads back every file that
- * it writes and a sample of the others, and replaces those that are damaged. Thread-safe.
+ * it writes and a sample of the others, and replaces those that are damaged or archived.
+ * Thread-safe.
  */
 final class ChunkUploader {
   /** One in so many of the files that exist already is read back. */
@@ -33,7 +34,7 @@ final class ChunkUploader {
     this.files = files;
     this.folder = folder;
     this.format = format;
-    this.listed = ChunkFiles.addAll(files, folder, format, new FileSet());
+    this.listed = ChunkFiles.readable(files, folder, format);
     this.sample = (int) Math.floorMod(seed / 1_000, (long) SAMPLED);
   }
 
@@ -62,7 +63,11 @@ final class ChunkUploader {
       return Outcome.NEW;
     }
     // Another backup may just have written or repaired it, and one bad read does not prove damage.
-    if (ChunkFiles.size(files, file).orElse(-1) == content.length && isSame(file, content)) {
+    boolean isListed =
+        ChunkFiles.entry(files, file)
+            .filter(entry -> entry.bytes() == content.length && !entry.isArchived())
+            .isPresent();
+    if (isListed && isSame(file, content)) {
       return Outcome.REUSED;
     }
     files.repair(file, content);

@@ -39,6 +39,7 @@ final class CopiedFolder {
   private final String name;
   private final Map<String, Arrival> arrivals = new TreeMap<>();
   private FileSet chunks;
+  private boolean hasArchivedChunks;
 
   /** Lists the folder, and checks that each backup has its chunks. */
   CopiedFolder(RepositoryFiles files, String name) throws IOException {
@@ -73,16 +74,49 @@ final class CopiedFolder {
     return arrivals.values().stream().map(Arrival::backup).toList();
   }
 
-  /** The chunks with their sizes. The caller adds those that it writes. */
+  /** The readable chunks with their sizes. The caller adds those that it writes. */
   FileSet chunks() throws IOException {
     if (chunks == null) {
       FileSet listed = new FileSet();
       for (int format = 1; format <= Manifest.FORMAT; format++) {
-        ChunkFiles.addAll(files, name, format, listed);
+        ChunkFiles.list(
+            files,
+            name,
+            format,
+            (path, entry) -> {
+              if (entry.isArchived()) {
+                hasArchivedChunks = true;
+              } else {
+                listed.add(path, entry.bytes());
+              }
+            });
       }
       chunks = listed;
     }
     return chunks;
+  }
+
+  /** Returns the place of a chunk of this whole backup that is in an archive storage class. */
+  Optional<String> archivedChunk(Backup summary) throws IOException {
+    FileSet readable = chunks();
+    if (hasArchivedChunks) {
+      Backup backup = repository().load(summary);
+      for (ChunkCursor cursor = new ChunkCursor(files, backup); cursor.hasNext(); ) {
+        Manifest.Chunk chunk = cursor.next();
+        if (!readable.contains(backup.chunkFile(chunk), chunk.bytes())) {
+          return Optional.of(files.place(backup.chunkFile(chunk)));
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** The whole backup with the latest state. */
+  Optional<Backup> newest() {
+    return arrivals.values().stream()
+        .filter(it -> it.backup().isWhole())
+        .max(BY_STATE)
+        .map(Arrival::backup);
   }
 
   /** The Raft index from which the backups need the log. */
@@ -160,11 +194,10 @@ final class CopiedFolder {
    * @param all whether to start at the oldest backup instead of the newest
    */
   List<Gap> gaps(boolean all) throws IOException {
-    List<Arrival> whole = arrivals.values().stream().filter(it -> it.backup().isWhole()).toList();
-    if (whole.isEmpty()) {
+    Manifest.Source newest = newest().map(backup -> backup.manifest().source()).orElse(null);
+    if (newest == null) {
       return List.of();
     }
-    Manifest.Source newest = Collections.max(whole, BY_STATE).backup().manifest().source();
     List<LogFile> log =
         new ArrayList<>(new LogArchive(files, name).files(all ? 0 : newest.clusterMillis()));
     log.sort(Comparator.comparingLong(LogFile::first));

@@ -94,15 +94,15 @@ final class CopyTransfer {
     return new RefusedException(source.place(file) + " " + reason);
   }
 
-  /** Writes fetched content and reads it back. Replaces only a damaged file. */
+  /** Writes fetched content and reads it back. Replaces only a damaged or archived file. */
   void store(String file, byte[] content) throws IOException {
     for (int attempt = 0; attempt < 2; attempt++) {
-      if (lock.isPresent()) {
-        copy.createLocked(file, content, lock.get());
-      } else {
-        copy.create(file, content);
-      }
-      if (Arrays.equals(copy.read(file), content) || isIntact(file)) {
+      boolean isNew =
+          lock.isPresent()
+              ? copy.createLocked(file, content, lock.get())
+              : copy.create(file, content);
+      if ((isNew || !isArchived(file))
+          && (Arrays.equals(copy.read(file), content) || isIntact(file))) {
         bytes.addAndGet(content.length);
         return;
       }
@@ -112,9 +112,20 @@ final class CopyTransfer {
     throw new IOException(copy.place(file) + " does not contain what was written to it");
   }
 
-  /** Reads a file of the copy. */
+  /** Reads a file of the copy. An archived file that cannot be read is not intact. */
   boolean isIntact(String file) throws IOException {
-    return matchesName(file, copy.read(file));
+    try {
+      return matchesName(file, copy.read(file));
+    } catch (IOException e) {
+      if (isArchived(file)) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  private boolean isArchived(String file) throws IOException {
+    return ChunkFiles.entry(copy, file).filter(RepositoryFiles.Entry::isArchived).isPresent();
   }
 
   private static boolean matchesName(String file, byte[] content) {

@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -59,14 +60,28 @@ public final class LogArchive {
 
   /** Files that end at this cluster time or later, and perhaps some more. */
   public List<LogFile> files(long sinceMillis) throws IOException {
-    String since = sinceMillis <= 0 ? FIRST_HOUR : LogFile.hour(sinceMillis);
     List<LogFile> found = new ArrayList<>();
+    forEach(sinceMillis, (file, entry) -> found.add(file));
+    return found;
+  }
+
+  /** As {@link #files}, with the listed entry of each. */
+  void forEach(long sinceMillis, BiConsumer<LogFile, RepositoryFiles.Entry> visitor)
+      throws IOException {
+    String since = sinceMillis <= 0 ? FIRST_HOUR : LogFile.hour(sinceMillis);
     for (String hour : hours()) {
       if (hour.compareTo(since) >= 0) {
-        found.addAll(hour(hour));
+        forEach(hour, visitor);
       }
     }
-    return found;
+  }
+
+  private void forEach(String hour, BiConsumer<LogFile, RepositoryFiles.Entry> visitor)
+      throws IOException {
+    Era era = LogFile.era(hour);
+    for (RepositoryFiles.Entry entry : files.list(folder + Repository.LOG + "/" + hour)) {
+      LogFile.of(entry.name(), era).ifPresent(file -> visitor.accept(file, entry));
+    }
   }
 
   /** The eras that have files, in order. */
@@ -82,10 +97,9 @@ public final class LogArchive {
   }
 
   List<LogFile> hour(String name) throws IOException {
-    return files.list(folder + Repository.LOG + "/" + name).stream()
-        .map(entry -> LogFile.of(entry.name(), LogFile.era(name)))
-        .flatMap(Optional::stream)
-        .toList();
+    List<LogFile> found = new ArrayList<>();
+    forEach(name, (file, entry) -> found.add(file));
+    return found;
   }
 
   /** The file that reaches furthest; empty if there is none. */

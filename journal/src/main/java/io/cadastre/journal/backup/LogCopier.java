@@ -21,8 +21,8 @@ final class LogCopier {
   private final CopyTransfer transfer;
   private final String folder;
 
-  /** The copy's files, by their first entry. */
-  private final List<LogFile> held;
+  /** The copy's readable files, by their first entry. */
+  private final List<LogFile> held = new ArrayList<>();
 
   /** For each position in {@link #held}, the last entry of all files up to that position. */
   private final long[] reach;
@@ -30,7 +30,14 @@ final class LogCopier {
   LogCopier(CopyTransfer transfer, String folder) throws IOException {
     this.transfer = transfer;
     this.folder = folder;
-    held = new ArrayList<>(new LogArchive(transfer.copy, folder).files(0));
+    new LogArchive(transfer.copy, folder)
+        .forEach(
+            0,
+            (file, entry) -> {
+              if (!entry.isArchived()) {
+                held.add(file);
+              }
+            });
     held.sort(Comparator.comparingLong(LogFile::first));
     reach = held.stream().mapToLong(LogFile::last).toArray();
     for (int i = 1; i < reach.length; i++) {

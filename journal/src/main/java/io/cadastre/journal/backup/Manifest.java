@@ -149,7 +149,7 @@ public record Manifest(
   }
 
   /** State index of a backup of this name; -1 if it does not say. */
-  static long stateIndex(String id) {
+  public static long stateIndex(String id) {
     try {
       return Long.parseLong(id.substring(id.indexOf('-') + 1));
     } catch (NumberFormatException e) {

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,8 +35,10 @@ public final class RepositoryCopy {
    * @param keep the copy's retention period
    * @param lock for every file of the copy; see {@link #lockFor}
    * @param verifies whether to read the files that earlier runs have copied, and repair them
+   * @param acceptsSource whether the source may be another repository than in earlier runs
    */
-  public record Settings(Duration keep, Optional<ObjectLock> lock, boolean verifies) {}
+  public record Settings(
+      Duration keep, Optional<ObjectLock> lock, boolean verifies, boolean acceptsSource) {}
 
   /**
    * What a run has copied and found.
@@ -66,6 +69,7 @@ public final class RepositoryCopy {
   private final AtomicLong repairedFiles = new AtomicLong();
   private long extendedLocks;
   private boolean sourceHasBackup;
+  private boolean isAnotherSource;
   private boolean wasLocked;
 
   public RepositoryCopy(
@@ -102,6 +106,7 @@ public final class RepositoryCopy {
       if (!offered.isEmpty() && !transfer.nesting().isEmpty()) {
         transfer.requireSeparate();
       }
+      refuseAnotherSource(names, offered);
       names.addAll(offered);
       List<CopiedFolder> folders = new ArrayList<>();
       for (String name : names) {
@@ -113,7 +118,7 @@ public final class RepositoryCopy {
               () -> update(folder, nowMillis));
         }
       }
-      if (!sourceHasBackup && !problems.requestFailed()) {
+      if (!sourceHasBackup && !problems.requestFailed() && !isAnotherSource) {
         problems.add(
             "There is no backup in "
                 + transfer.source.place("")
@@ -141,6 +146,22 @@ public final class RepositoryCopy {
     return folders.stream().filter(name -> !name.isEmpty()).toList();
   }
 
+  /** The folders of the copy identify its source, which the copy's credentials cannot mark. */
+  private void refuseAnotherSource(Set<String> held, Set<String> offered) {
+    isAnotherSource =
+        !settings.acceptsSource()
+            && !held.isEmpty()
+            && !offered.isEmpty()
+            && Collections.disjoint(held, offered);
+    if (isAnotherSource) {
+      offered.clear();
+      problems.add(
+          transfer.source.place("")
+              + " is not the source of the earlier runs: it has none of the copy's folders. Check the"
+              + " location. To copy from it, run this command once with --init");
+    }
+  }
+
   private void update(CopiedFolder folder, long nowMillis) throws IOException {
     long sinceMillis = nowMillis - settings.keep().toMillis();
     sourceHasBackup |= new BackupCopier(transfer, folder, progress).copyAll(sinceMillis, problems);
@@ -157,6 +178,7 @@ public final class RepositoryCopy {
       }
       folder.gaps(settings.verifies()).forEach(gap -> report(folder, gap));
       folder.recoveryPoints().forEach((id, millis) -> points.merge(id, millis, Math::max));
+      reportArchived(folder);
       for (Backup backup : folder.backups()) {
         if (!backup.isWhole()) {
           problems.add("Backup " + backup.id() + " of the copy is unusable: " + backup.problem());
@@ -175,6 +197,20 @@ public final class RepositoryCopy {
         problems.messages(),
         List.copyOf(transfer.warnings),
         problems.requestFailed());
+  }
+
+  /** Earlier backups may stay in an archive storage class once the source has deleted them. */
+  private void reportArchived(CopiedFolder folder) throws IOException {
+    Backup newest = folder.newest().orElse(null);
+    Optional<String> chunk = newest == null ? Optional.empty() : folder.archivedChunk(newest);
+    if (chunk.isPresent()) {
+      problems.add(
+          "Backup "
+              + newest.id()
+              + " of the copy is unusable: "
+              + chunk.get()
+              + " is in an archive storage class. Retrieve the chunks, and change their class");
+    }
   }
 
   private void report(CopiedFolder folder, CopiedFolder.Gap gap) {

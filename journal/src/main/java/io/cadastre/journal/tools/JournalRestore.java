@@ -8,6 +8,7 @@ import io.cadastre.journal.apply.TokenRows;
 import io.cadastre.journal.backup.Backup;
 import io.cadastre.journal.backup.BackupReader;
 import io.cadastre.journal.backup.DirectoryFiles;
+import io.cadastre.journal.backup.EarlierFiles;
 import io.cadastre.journal.backup.Manifest;
 import io.cadastre.journal.backup.Progress;
 import io.cadastre.journal.backup.Repository;
@@ -32,6 +33,9 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.UUID;
 
 /**
@@ -68,6 +72,7 @@ public final class JournalRestore {
    * @param replaced the identity of the storage that is moved aside; empty if there is none
    * @param replacedMillis the cluster time of that storage's last change; 0 if it is unknown
    * @param neededBytes the estimated disk space
+   * @param revokedTokens the ids of the tokens that a take-over removes
    */
   public record Preview(
       RestorePlan restorePlan,
@@ -76,7 +81,8 @@ public final class JournalRestore {
       Optional<NodeIdentity> replaced,
       long replacedMillis,
       long neededBytes,
-      long freeBytes) {
+      long freeBytes,
+      SortedSet<String> revokedTokens) {
     /** The backup that the restore starts from. */
     public Backup backup() {
       return restorePlan.backup();
@@ -188,9 +194,11 @@ public final class JournalRestore {
     Optional<UUID> goesOn = goesOn(restorePlan, target);
     if (goesOn.isPresent()) {
       Target same = target.in(goesOn.get());
-      return new Preview(restorePlan, same, true, Optional.empty(), 0, 0, free(target.storage()));
+      return new Preview(
+          restorePlan, same, true, Optional.empty(), 0, 0, free(target.storage()), new TreeSet<>());
     }
-    UUID groupId = cluster(restorePlan, target).groupId();
+    SortedSet<String> revoked = revokedTokens(restorePlan, target);
+    UUID groupId = cluster(restorePlan, target, revoked).groupId();
     Optional<NodeIdentity> replaced = Optional.empty();
     long replacedMillis = 0;
     if (Files.exists(target.storage().resolve(NodeIdentity.FILE))) {
@@ -218,7 +226,7 @@ public final class JournalRestore {
                   + " are free"));
     }
     return new Preview(
-        restorePlan, target.in(groupId), false, replaced, replacedMillis, needed, free);
+        restorePlan, target.in(groupId), false, replaced, replacedMillis, needed, free, revoked);
   }
 
   /** An estimate of the disk space for the restored inode store. */
@@ -226,7 +234,20 @@ public final class JournalRestore {
     return restorePlan.backup().manifest().plainBytes() / 2 + (32L << 20);
   }
 
-  private NewCluster cluster(RestorePlan restorePlan, Target target) {
+  private SortedSet<String> revokedTokens(RestorePlan restorePlan, Target target) {
+    if (!target.takeOver()) {
+      return new TreeSet<>();
+    }
+    RevokedTokens tokens = new RevokedTokens(repository, restorePlan);
+    // An earlier view of the repository hides later revocations.
+    return files instanceof EarlierFiles ? tokens.all() : tokens.find(backups(), target.groupId());
+  }
+
+  private List<Backup> backups() {
+    return siblings.isEmpty() ? repository.summaries() : siblings;
+  }
+
+  private NewCluster cluster(RestorePlan restorePlan, Target target, Set<String> revoked) {
     if (!target.takeOver()) {
       return NewCluster.copy(restorePlan, target.groupId());
     }
@@ -235,11 +256,7 @@ public final class JournalRestore {
         target.groupId() == null
             ? new EarlierStorages(target.storage(), clusterId).highestEpoch()
             : 0;
-    return NewCluster.recovery(
-        restorePlan,
-        target.groupId(),
-        siblings.isEmpty() ? repository.summaries() : siblings,
-        highest);
+    return NewCluster.recovery(restorePlan, target.groupId(), backups(), highest, revoked);
   }
 
   private RestoredStorage restored(Target target) {
@@ -340,7 +357,7 @@ public final class JournalRestore {
           hash = StateHash.of(store, rows -> progress.at("hashing", rows, expected));
         }
         OfflineApply.forgetLog(store);
-        first = firstEntry(restorePlan, store, preview.target());
+        first = firstEntry(preview, store);
         FirstEntry.apply(store, first);
         store.sync();
       }
@@ -356,10 +373,12 @@ public final class JournalRestore {
   }
 
   /** The entry is identical for all members that are restored to this point in this cluster. */
-  private JournalEntry firstEntry(RestorePlan restorePlan, RocksInodeStore store, Target target) {
+  private JournalEntry firstEntry(Preview preview, RocksInodeStore store) {
+    RestorePlan restorePlan = preview.restorePlan();
+    Target target = preview.target();
     StoredState state = StoredState.of(store);
     Manifest manifest = restorePlan.backup().manifest();
-    NewCluster cluster = cluster(restorePlan, target);
+    NewCluster cluster = cluster(restorePlan, target, preview.revokedTokens());
     long lives = Math.max(1, cluster.epoch() - manifest.source().epoch());
     if (state.nextInodeId() == 0) {
       throw new MetadataException(
@@ -379,6 +398,10 @@ public final class JournalRestore {
             .build();
     // A clone never learns which tokens its original has revoked after the restored state.
     return FirstEntry.of(
-        life, state.clusterMillis(), target.takeOver() ? List.of() : TokenRows.removeAll(store));
+        life,
+        state.clusterMillis(),
+        target.takeOver()
+            ? preview.revokedTokens().stream().map(TokenRows::remove).toList()
+            : TokenRows.removeAll(store));
   }
 }

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 
 /**
@@ -39,7 +40,7 @@ record NewCluster(UUID id, UUID groupId, long epoch, long indexBase, byte[] orig
    * @throws MetadataException INVALID_ARGUMENT if that was restored from something else
    */
   static NewCluster copy(RestorePlan restorePlan, UUID wanted) {
-    NewCluster copy = of(restorePlan, wanted, 1, indexBase(restorePlan.stateIndex()));
+    NewCluster copy = of(restorePlan, wanted, 1, indexBase(restorePlan.stateIndex()), Set.of());
     if (wanted != null && !copy.groupId().equals(wanted)) {
       throw notFromThisBackup("cluster-id", wanted);
     }
@@ -51,9 +52,14 @@ record NewCluster(UUID id, UUID groupId, long epoch, long indexBase, byte[] orig
    *
    * @param highestHere the highest epoch that the first member's storage knows; it may have no
    *     backup
+   * @param revoked the ids of the tokens to remove, in order; all members must find the same
    */
   static NewCluster recovery(
-      RestorePlan restorePlan, UUID wanted, List<Backup> backups, long highestHere) {
+      RestorePlan restorePlan,
+      UUID wanted,
+      List<Backup> backups,
+      long highestHere,
+      Set<String> revoked) {
     Manifest.Source from = restorePlan.backup().manifest().source();
     long epoch = from.epoch();
     long stateIndex = restorePlan.stateIndex();
@@ -75,7 +81,7 @@ record NewCluster(UUID id, UUID groupId, long epoch, long indexBase, byte[] orig
     // The other members find the epoch that the first one chose by the digest in the group id.
     for (long skipped = first; skipped <= first + MAX_SKIPPED_EPOCHS; skipped++) {
       long base = indexBase(stateIndex) + skipped * ClusterEpoch.INDEXES;
-      NewCluster cluster = of(restorePlan, wanted, next + skipped, base);
+      NewCluster cluster = of(restorePlan, wanted, next + skipped, base, revoked);
       if (wanted == null || cluster.groupId().equals(wanted)) {
         return cluster;
       }
@@ -87,12 +93,13 @@ record NewCluster(UUID id, UUID groupId, long epoch, long indexBase, byte[] orig
     return MetadataException.invalid(
         field,
         wanted
-            + " was not restored from this backup, or was restored to another point. Omit the"
+            + " was not restored from this backup, or was restored to another point, or the repository has other token revocations by now. Omit the"
             + " option for the first master; for the others, use the complete command that the"
             + " first restore printed");
   }
 
-  private static NewCluster of(RestorePlan restorePlan, UUID wanted, long epoch, long base) {
+  private static NewCluster of(
+      RestorePlan restorePlan, UUID wanted, long epoch, long base, Set<String> revoked) {
     long random = (wanted == null ? UUID.randomUUID() : wanted).getMostSignificantBits();
     long high = random & ~0xF000L | VERSION_8;
 
@@ -103,7 +110,8 @@ record NewCluster(UUID id, UUID groupId, long epoch, long indexBase, byte[] orig
             + " "
             + base
             + (restorePlan.entries() == 0 ? "" : " " + restorePlan.stateIndex())
-            + (epoch == 1 ? "" : " epoch " + epoch);
+            + (epoch == 1 ? "" : " epoch " + epoch)
+            + (revoked.isEmpty() ? "" : " without " + String.join(" ", revoked));
     byte[] origin = Sha256.digest().digest(restored.getBytes(StandardCharsets.US_ASCII));
     UUID id = new UUID(high, ByteBuffer.wrap(origin).getLong() >>> 2 | VARIANT);
     UUID cluster = epoch == 1 ? id : UUID.fromString(restorePlan.backup().clusterId());

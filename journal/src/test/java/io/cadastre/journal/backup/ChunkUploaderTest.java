@@ -46,6 +46,18 @@ class ChunkUploaderTest {
   }
 
   @Test
+  void anArchivedChunkIsWrittenAgainWhetherOrNotItIsSampled() throws IOException {
+    InMemoryFiles files = new InMemoryFiles(10);
+    files.create(FILE, CONTENT);
+    for (long seed : new long[] {0, 1_000}) {
+      files.archived.add(FILE);
+      assertThat(new ChunkUploader(files, "", 2, seed).put(ID, CONTENT))
+          .isEqualTo(ChunkUploader.Outcome.REPAIRED);
+      assertThat(files.read(FILE)).isEqualTo(CONTENT);
+    }
+  }
+
+  @Test
   @EnabledOnOs(OS.LINUX)
   @Timeout(60)
   void aRepairInADirectoryNeverRemovesTheName() throws Exception {

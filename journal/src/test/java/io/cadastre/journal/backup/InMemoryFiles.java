@@ -6,6 +6,8 @@ import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 
@@ -15,6 +17,10 @@ final class InMemoryFiles implements RepositoryFiles {
   static final long MODIFIED_MILLIS = 1_000;
 
   final NavigableMap<String, byte[]> contents = new ConcurrentSkipListMap<>();
+
+  /** The files that a lifecycle rule has moved to an archive storage class. */
+  final Set<String> archived = ConcurrentHashMap.newKeySet();
+
   private final int maxEntries;
   private volatile Consumer<String> beforeCreate = file -> {};
 
@@ -36,7 +42,11 @@ final class InMemoryFiles implements RepositoryFiles {
       boolean isDirectory = names.length > 1;
       entries.add(
           new Entry(
-              names[0], isDirectory, isDirectory ? 0 : file.getValue().length, MODIFIED_MILLIS));
+              names[0],
+              isDirectory,
+              isDirectory ? 0 : file.getValue().length,
+              MODIFIED_MILLIS,
+              !isDirectory && archived.contains(file.getKey())));
       file = contents.higherEntry(prefix + names[0] + (isDirectory ? "/~" : ""));
     }
     if (entries.size() > maxEntries) {
@@ -50,6 +60,9 @@ final class InMemoryFiles implements RepositoryFiles {
     byte[] content = contents.get(file);
     if (content == null) {
       throw new NoSuchFileException(file);
+    }
+    if (archived.contains(file)) {
+      throw new IOException(file + " is archived");
     }
     return content.clone();
   }
@@ -66,6 +79,7 @@ final class InMemoryFiles implements RepositoryFiles {
   @Override
   public void delete(String file) {
     contents.remove(file);
+    archived.remove(file);
   }
 
   @Override

@@ -18,6 +18,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Copies of a source that is pruned, damaged or forged. The tests set the dates of arrival. */
 class RepositoryCopyTest {
@@ -39,7 +41,10 @@ class RepositoryCopyTest {
   private RepositoryCopy.Result run(
       RepositoryFiles from, RepositoryFiles to, int day, boolean verifies) {
     return new RepositoryCopy(
-            from, to, new RepositoryCopy.Settings(KEEP, Optional.empty(), verifies), Progress.NONE)
+            from,
+            to,
+            new RepositoryCopy.Settings(KEEP, Optional.empty(), verifies, false),
+            Progress.NONE)
         .run(source.day(day));
   }
 
@@ -236,6 +241,42 @@ class RepositoryCopyTest {
     copy.delete(chunk());
     source.files.delete(chunk());
     assertThat(copyOn(2).problems()).last().asString().contains("of the copy is unusable");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void archivedChunksAndLogFilesAreWrittenAgain(boolean verifies) {
+    InMemoryFiles to = new InMemoryFiles(1_000);
+    run(source.files, to, 0, false);
+    to.contents.keySet().stream().filter(file -> !file.endsWith(".json")).forEach(to.archived::add);
+    assertThat(run(source.files, to, 1, verifies).problems()).isEmpty();
+    assertThat(to.archived).isEmpty();
+    assertIntact(to);
+  }
+
+  @Test
+  void anArchivedChunkThatTheSourceLacksIsAProblem() throws IOException {
+    InMemoryFiles to = new InMemoryFiles(1_000);
+    run(source.files, to, 0, false);
+    to.archived.add(chunk());
+    source.files.delete(chunk());
+    assertThat(run(source.files, to, 1, false).problems())
+        .last()
+        .asString()
+        .contains(chunk(), "archive storage class");
+    assertThat(to.contents).containsKey(chunk());
+  }
+
+  @Test
+  void theLeadersCheckReportsAnArchivedChunk() throws IOException {
+    InMemoryFiles to = new InMemoryFiles(1_000);
+    run(source.files, to, 0, false);
+    RestoreCheck check = new RestoreCheck(source.first.manifest().source().groupId(), 1);
+    check.run(to, 116);
+    assertThat(check.problem()).isEmpty();
+    to.archived.add(chunk());
+    check.run(to, 116);
+    assertThat(check.problem().orElseThrow().text()).contains("archive storage class");
   }
 
   @Test

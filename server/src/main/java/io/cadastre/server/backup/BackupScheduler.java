@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts a backup when the newest confirmed backup is too old, or when the archived log has a gap
- * after it. A follower makes the backup; the leader does so only if no follower can. Expired
- * backups are deleted just before, so never while a backup is being written.
+ * Starts a backup when the newest confirmed backup is too old, or when the repository can no longer
+ * restore the present state. A follower makes the backup; the leader does so only if no follower
+ * can. Expired backups are deleted just before, so never while a backup is being written.
  *
  * <p>The schedule is derived from the repository, so a new leader resumes it, and manual backups
  * count. Runs on one thread of the leader.
@@ -34,6 +34,13 @@ import org.slf4j.LoggerFactory;
 public final class BackupScheduler implements LeaderTask {
   private static final Logger LOG = LoggerFactory.getLogger(BackupScheduler.class);
   private static final long MAX_PERIOD_MILLIS = 30_000;
+
+  /** While a backup repairs the repository, so that the warning ends soon after it. */
+  private static final long REPAIR_PERIOD_MILLIS = 5_000;
+
+  /** An archive with a shorter interval than the default is also checked more often. */
+  private static final int ROUNDS_PER_CHECK = 6;
+
   private static final long SILENT_MILLIS = 10_000;
   private static final long TICK_MILLIS = 1_000;
   private static final long CHECK_MILLIS = 60_000;
@@ -56,13 +63,15 @@ public final class BackupScheduler implements LeaderTask {
   private final String node;
   private final BackupBackoff backoff;
   private long lookedNanos;
+  private long seenGaps;
+  private boolean wasRepair;
 
   /** Identifies the backup that was the newest confirmed one when the last attempt began. */
   private long precedingMillis;
 
   /**
    * @param shelf the contents of the repository
-   * @param archiver requests a backup after a gap in the log
+   * @param archiver says how far the archived log must reach
    * @param own makes backups on this master
    */
   public BackupScheduler(
@@ -99,8 +108,15 @@ public final class BackupScheduler implements LeaderTask {
     if (repository.uri().isEmpty()) {
       return MAX_PERIOD_MILLIS;
     }
-    long period = Math.min(MAX_PERIOD_MILLIS, Math.max(TICK_MILLIS, intervalMillis / 4));
-    if (archiver.hasGap() || isOver(lookedNanos, period)) {
+    long period = Math.min(MAX_PERIOD_MILLIS, intervalMillis / 4);
+    if (archiver.isOn()) {
+      period = Math.min(period, (long) (ROUNDS_PER_CHECK * archiver.intervalSeconds() * 1_000));
+    }
+    if (shelf.isDamaged() && backoff.isRunning()) {
+      period = Math.min(period, REPAIR_PERIOD_MILLIS);
+    }
+    if (archiver.gaps() != seenGaps || isOver(lookedNanos, period)) {
+      seenGaps = archiver.gaps();
       lookedNanos = System.nanoTime();
       look(leadership);
     }
@@ -122,11 +138,18 @@ public final class BackupScheduler implements LeaderTask {
       // Before the repository is read, so that a backup that ends in between is not taken as
       // failed.
       boolean ended = backoff.isRunning() && !isUnderWay();
+      shelf.watch(leadership.clock()::millis);
+      claim.identify(leadership);
+      shelf.check(archiver.archivedIndex());
       Repository.Newest newest = shelf.look(leadership.clock()::millis);
-      boolean due = shelf.isDue() || archiver.wantsBackup(newest.stateIndex());
-      if (newest.confirmedMillis() > 0 && newest.confirmedMillis() != precedingMillis) {
+      boolean due = shelf.isDue() || shelf.isDamaged();
+      // A repair that leaves the damage in place has failed, or backups would never pause.
+      if (newest.confirmedMillis() > 0
+          && newest.confirmedMillis() != precedingMillis
+          && !(ended && wasRepair && shelf.isDamaged())) {
         backoff.reset();
       } else if (ended) {
+        precedingMillis = newest.confirmedMillis();
         backoff.failed(System.nanoTime());
       }
       if (due && backoff.mayBegin(System.nanoTime()) && !isUnderWay()) {
@@ -136,6 +159,7 @@ public final class BackupScheduler implements LeaderTask {
         checks.check(CHECK_MILLIS);
         // An attempt that failed before this point cost little, so it does not delay the next one.
         precedingMillis = newest.confirmedMillis();
+        wasRepair = shelf.isDamaged();
         backoff.began();
       }
       shelf.failing(backoff.hasFailed());
@@ -218,7 +242,7 @@ public final class BackupScheduler implements LeaderTask {
     // An earlier leader may have asked this master and then lost its term. The next check starts
     // that backup.
     if (!own.status().getState().equals("WAITING")) {
-      own.start(repository, false);
+      own.start(repository, false, false);
     }
   }
 

@@ -1,14 +1,18 @@
 package io.cadastre.server.backup;
 
+import io.cadastre.core.error.MetadataException;
 import io.cadastre.journal.backup.Pruning;
 import io.cadastre.journal.backup.Repository;
+import io.cadastre.journal.backup.RestoreCheck;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -25,11 +29,15 @@ public final class BackupShelf {
   /** A leader looks more often than this. */
   private static final long LEADS_NANOS = TimeUnit.MINUTES.toNanos(5);
 
+  /** A bucket charges for each listing, so a pass lists an eighth of the directories of chunks. */
+  private static final int BUCKET_DIRECTORIES = 32;
+
   private final Repositories repositories;
   private final String groupId;
   private final long intervalMillis;
   private final Duration keep;
   private final BooleanSupplier leads;
+  private final RestoreCheck check;
   private final Map<String, Long> confirmed = new HashMap<>();
   private volatile LongSupplier clock = System::currentTimeMillis;
 
@@ -41,6 +49,8 @@ public final class BackupShelf {
   private volatile long lookedNanos;
   private volatile String failure = "";
   private volatile boolean failing;
+  private volatile Optional<RestoreCheck.Problem> problem = Optional.empty();
+  private volatile String checkFailure = "";
 
   /**
    * @param interval the newest backup is not to be older
@@ -58,20 +68,67 @@ public final class BackupShelf {
     this.intervalMillis = interval.toMillis();
     this.keep = keep;
     this.leads = leads;
+    boolean isBucket = repositories.configured().uri().toLowerCase(Locale.ROOT).startsWith("s3");
+    this.check = new RestoreCheck(groupId, isBucket ? BUCKET_DIRECTORIES : Integer.MAX_VALUE);
+  }
+
+  /**
+   * Checks that the present state can be restored. A failed request only causes a warning.
+   *
+   * @param archivedIndex see {@link RestoreCheck#run}
+   */
+  void check(long archivedIndex) {
+    String before = check.backupId();
+    try {
+      repositories.use(
+          files -> {
+            check.run(files, archivedIndex);
+            return true;
+          });
+      checkFailure = "";
+    } catch (MetadataException e) {
+      checkFailure = e.getMessage();
+    }
+    if (!check.backupId().equals(before)) {
+      // The cached backups may be gone.
+      confirmed.clear();
+    }
+    if (!check.problem().equals(problem)) {
+      check.problem().ifPresent(found -> LOG.warn("A new backup is due: {}", found.text()));
+    }
+    problem = check.problem();
+  }
+
+  /** Whether the last {@link #check} has found damage that only a new backup repairs. */
+  boolean isDamaged() {
+    return problem.isPresent();
+  }
+
+  /** On the leader: a warning about damage in the log, or else in the newest backup. */
+  public List<String> damageWarnings(boolean isInLog) {
+    return problem.stream()
+        .filter(found -> found.isInLog() == isInLog && leads.getAsBoolean())
+        .map(found -> found.text() + ". The present state cannot be restored until the next backup")
+        .toList();
+  }
+
+  /** Keeps reporting the age of the backups, even if the repository cannot be read. */
+  void watch(LongSupplier clusterMillis) {
+    clock = clusterMillis;
+    lookedNanos = System.nanoTime();
+    if (firstNanos == 0) {
+      firstNanos = lookedNanos;
+    }
   }
 
   /**
    * Looks at what is there.
    *
    * @param clusterMillis the clock that measures ages until the next call
-   * @throws io.cadastre.core.error.MetadataException if it cannot be looked at
+   * @throws MetadataException if it cannot be looked at
    */
   public Repository.Newest look(LongSupplier clusterMillis) {
-    clock = clusterMillis;
-    lookedNanos = System.nanoTime();
-    if (firstNanos == 0) {
-      firstNanos = lookedNanos;
-    }
+    watch(clusterMillis);
     Repository.Newest newest =
         repositories.use(files -> new Repository(files, groupId).newest(confirmed));
     datedAhead = newest.confirmedMillis() > clock.getAsLong();
@@ -128,16 +185,16 @@ public final class BackupShelf {
 
   /** On the leader: a warning while backups fail, long before the newest one is overdue. */
   public List<String> failureWarnings() {
-    if (!failing || !leads.getAsBoolean()) {
-      return List.of();
-    }
-    return List.of(
-        "Scheduled backups to "
-            + repositories.configured().uri()
-            + " are failing: "
-            + (failure.isEmpty()
-                ? "the last one was not confirmed; see the leader's log"
-                : failure));
+    String reason =
+        failure.isEmpty() ? "the last one was not confirmed; see the leader's log" : failure;
+    String shown = failing ? reason : checkFailure;
+    return shown.isEmpty() || !leads.getAsBoolean()
+        ? List.of()
+        : List.of(failing(repositories, shown));
+  }
+
+  static String failing(Repositories repositories, String reason) {
+    return "Scheduled backups to " + repositories.configured().uri() + " are failing: " + reason;
   }
 
   /**

@@ -10,7 +10,6 @@ import io.cadastre.journal.backup.Era;
 import io.cadastre.journal.backup.LogArchive;
 import io.cadastre.journal.backup.LogFile;
 import io.cadastre.journal.backup.LogRun;
-import io.cadastre.journal.backup.Repository;
 import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.ArchivedEntry;
@@ -25,7 +24,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,8 +39,11 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
   private static final long WATCH_SECONDS = 30;
   private static final long OFF_MILLIS = 60_000;
 
-  /** An idle cluster records this often that the archive is still complete. */
-  private static final long QUIET_MILLIS = 60_000;
+  /**
+   * After this pause, which is every second round, an idle cluster records that the archive is
+   * complete.
+   */
+  private static final long QUIET_MILLIS = 7_500;
 
   /** Within this time, an entry is applied or its leader steps down. */
   private static final long SETTLED_MILLIS = 15_000;
@@ -65,6 +66,7 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
   private final ScheduledExecutorService watch;
   // Used by the leader task's thread; only one runs at a time.
   private Leadership term;
+  private String repositoryId = "";
   private long next;
   private long lastMillis;
   private long dueNanos;
@@ -76,8 +78,7 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
   private boolean steady;
 
   private final ArchivePressure pressure = new ArchivePressure();
-  private final AtomicLong gap = new AtomicLong();
-  private volatile String gapText = "";
+  private volatile long archivedIndex = -1;
   private volatile long gaps;
   private volatile long completeMillis;
   private volatile String failure = "";
@@ -140,10 +141,15 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
       return;
     }
     completeMillis = 0;
+    archivedIndex = -1;
     try {
       if (!isSuspended()) {
         repositories
-            .use(files -> archive(files).resumePoint(journal.logStartIndex()))
+            .use(
+                files -> {
+                  claim.require(files);
+                  return archive(files).resumePoint(journal.logStartIndex());
+                })
             .ifPresent(run -> journal.archived(run.end()));
       }
     } catch (RuntimeException e) {
@@ -188,9 +194,14 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
         pressure.ended();
         return intervalMillis;
       }
-      if (leadership != term) {
+      if (completeMillis == 0) {
+        completeMillis = System.currentTimeMillis();
+      }
+      String id = claim.identify(leadership);
+      if (leadership != term || !id.equals(repositoryId)) {
         begin(leadership);
         term = leadership;
+        repositoryId = id;
       }
       long settled = leadership.clock().millis() - SETTLED_MILLIS;
       // Entries that are applied during this round wait for the next one. Otherwise steady writes
@@ -203,7 +214,7 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
           throw new InterruptedException("the leader's term has ended");
         }
       }
-      if (settled - lastMillis >= QUIET_MILLIS - SETTLED_MILLIS
+      if (settled - lastMillis >= QUIET_MILLIS
           && journal.appliedRaftIndex() == next - 1
           && leadership.mayServe()) {
         repositories.use(
@@ -226,11 +237,9 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
     }
   }
 
-  /** Resumes at the end of the archive, and checks that the newest backup connects to that end. */
+  /** Resumes at the end of the archive. */
   private void begin(Leadership leadership) {
-    if (completeMillis == 0) {
-      completeMillis = System.currentTimeMillis();
-    }
+    archivedIndex = -1;
     repositories.use(
         files -> {
           Optional<LogFile> newest = archive(files).newest();
@@ -241,13 +250,9 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
           next = resumed.map(LogRun::end).orElse(-1L) + 1;
           lastMillis = resumed.map(LogRun::millis).orElse(0L);
           steady = false;
-          gap.set(0);
+          archivedIndex = next - 1;
           if (newest.isPresent()) {
             journal.archived(next - 1);
-            Repository.Newest backup = new Repository(files, groupId).newest();
-            long from = raftIndex(backup.stateIndex());
-            LogRun run = LogRun.of(archive(files).files(backup.millis() - QUIET_MILLIS), from);
-            gap.set(from < next - 1 && run.end() < next - 1 ? next : 0);
           }
           return next;
         });
@@ -328,6 +333,7 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
     Batch last = batches.get(batches.size() - 1);
     next = last.first() + last.entries().size();
     lastMillis = last.millis();
+    archivedIndex = next - 1;
     journal.archived(next - 1);
     return true;
   }
@@ -374,19 +380,15 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
 
   /** Skips entries that the log no longer has. */
   private void skipTo(long start) {
+    archivedIndex = start - 1;
     if (next > 0) {
       gaps++;
-      gapText =
-          "The archived log has a gap after "
-              + Json.utc(lastMillis)
-              + ": entries "
-              + next
-              + " to "
-              + (start - 1)
-              + " were purged before they were archived";
-      LOG.warn("{}. Starting a backup now", gapText);
+      LOG.warn(
+          "The archived log has a gap after {}: entries {} to {} were purged before they were archived",
+          Json.utc(lastMillis),
+          next,
+          start - 1);
     }
-    gap.set(start);
     Era era = Era.ofIndex(eras(), start);
     if (era.first() >= next) {
       lastMillis = era.millis();
@@ -394,23 +396,11 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
     next = start;
   }
 
-  /** Whether there may be a gap that no backup has closed. */
-  public boolean hasGap() {
-    return gap.get() > 0;
-  }
-
   /**
-   * Whether a backup is needed, because none connects to the end of the archive.
-   *
-   * @param stateIndex the state index of the newest backup
+   * The Raft index up to which this leader has archived or skipped the log; -1 if it is unknown.
    */
-  public boolean wantsBackup(long stateIndex) {
-    long behind = gap.get();
-    boolean wanted = behind > 0 && raftIndex(stateIndex) < behind - 1;
-    if (!wanted && gap.compareAndSet(behind, 0)) {
-      gapText = "";
-    }
-    return wanted;
+  long archivedIndex() {
+    return archivedIndex;
   }
 
   /** The number of gaps that this master has left in the archive. */
@@ -438,9 +428,6 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
       warnings.add("The log of the last " + lagSeconds() + " s is not archived: " + failure);
     } else if (otherHistory && journal.leadingTerm() > 0) {
       warnings.add(failure);
-    }
-    if (!gapText.isEmpty() && journal.leadingTerm() > 0) {
-      warnings.add(gapText);
     }
     return warnings;
   }

@@ -60,15 +60,21 @@ public final class MemberBackup implements AutoCloseable {
    */
   public record Maker(String node, String release, String groupId) {}
 
+  /** What a backup does in its repository before it writes. */
+  private interface Preparation {
+    void run() throws IOException;
+  }
+
   private final Maker maker;
   private final Repositories repositories;
+  private final RepositoryClaim claim;
   private final LongSupplier expectedRows;
   private final LongSupplier appliedTerm;
   private final LongUnaryOperator hashProgress;
   // Guarded by this.
   private BackupStatus status;
   private RepositoryFiles files;
-  private Optional<Path> newDirectory = Optional.empty();
+  private Preparation preparation;
   private long waitingSince;
   private Thread thread;
   private CompletableFuture<StateVerdict> verdict = new CompletableFuture<>();
@@ -83,11 +89,13 @@ public final class MemberBackup implements AutoCloseable {
   public MemberBackup(
       Maker maker,
       Repositories repositories,
+      RepositoryClaim claim,
       LongSupplier expectedRows,
       LongSupplier appliedTerm,
       LongUnaryOperator hashProgress) {
     this.maker = maker;
     this.repositories = repositories;
+    this.claim = claim;
     this.expectedRows = expectedRows;
     this.appliedTerm = appliedTerm;
     this.hashProgress = hashProgress;
@@ -99,10 +107,12 @@ public final class MemberBackup implements AutoCloseable {
    * journaled.
    *
    * @param mayCreate whether a missing directory is created if its parent exists
-   * @throws MetadataException BUSY if a backup is running; INVALID_ARGUMENT or the store's error if
-   *     the repository cannot be opened
+   * @param initializes whether to start a new repository if the configured one is not the cluster's
+   * @throws MetadataException BUSY if a backup is running; STORE_ROOT_CHANGED for another directory
+   *     in place of the configured repository; INVALID_ARGUMENT or the store's error if the
+   *     repository cannot be opened
    */
-  public BackupStatus start(Repositories.Place repository, boolean mayCreate) {
+  public BackupStatus start(Repositories.Place repository, boolean mayCreate, boolean initializes) {
     RepositoryFiles opened = repositories.open(repository);
     boolean taken = false;
     try {
@@ -111,7 +121,21 @@ public final class MemberBackup implements AutoCloseable {
         // Not the root, where files of other programs may fail a listing.
         opened.list(maker.groupId());
       }
-      taken = take(repository.uri(), opened, missing);
+      boolean isConfigured = repositories.isConfigured(repository);
+      if (isConfigured && !initializes) {
+        claim.require(opened);
+      }
+      Preparation prepare =
+          () -> {
+            missing.ifPresent(this::create);
+            if (isConfigured && initializes) {
+              claim.initialize(opened);
+            } else if (isConfigured) {
+              // At the start, this master may not have applied the identity yet.
+              claim.require(opened);
+            }
+          };
+      taken = take(repository.uri(), opened, prepare);
     } catch (IOException e) {
       ErrorCode code =
           e.getCause() instanceof UfsException store
@@ -146,7 +170,7 @@ public final class MemberBackup implements AutoCloseable {
   }
 
   private synchronized boolean take(
-      String repository, RepositoryFiles opened, Optional<Path> missing) {
+      String repository, RepositoryFiles opened, Preparation prepare) {
     boolean waits =
         status.getState().equals("WAITING") && System.nanoTime() - waitingSince < RECORD_NANOS;
     if (closed || waits || status.getState().equals("RUNNING")) {
@@ -157,7 +181,7 @@ public final class MemberBackup implements AutoCloseable {
       files.close();
     }
     files = opened;
-    newDirectory = missing;
+    preparation = prepare;
     waitingSince = System.nanoTime();
     status =
         BackupStatus.newBuilder()
@@ -186,8 +210,8 @@ public final class MemberBackup implements AutoCloseable {
             .setStateIndex(view.stateIndex())
             .setClusterMillis(view.clusterMillis())
             .build();
-    Optional<Path> missing = newDirectory;
-    thread = Threads.daemon(maker.node() + "-backup", () -> run(view, missing));
+    Preparation prepare = preparation;
+    thread = Threads.daemon(maker.node() + "-backup", () -> run(view, prepare));
     thread.start();
   }
 
@@ -198,12 +222,17 @@ public final class MemberBackup implements AutoCloseable {
     }
   }
 
-  private void run(AppliedView view, Optional<Path> missing) {
+  private void run(AppliedView view, Preparation prepare) {
     BackupStatus ended;
     try (view) {
       requireApart(view);
-      missing.ifPresent(this::create);
+      prepare.run();
       ended = done(write(view));
+    } catch (IOException e) {
+      ended =
+          failed(
+              new MetadataException(
+                  ErrorCode.UNAVAILABLE, "The repository is not usable: " + IoErrors.text(e), e));
     } catch (InterruptedException e) {
       ended = failed(new MetadataException(ErrorCode.UNAVAILABLE, "This master is stopping"));
     } catch (RuntimeException | Error e) {

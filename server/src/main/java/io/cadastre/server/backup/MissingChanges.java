@@ -21,12 +21,16 @@ public final class MissingChanges {
   private static final long MAX_READ_BYTES = 1 << 20;
   private static final long UNCHANGED = Long.MAX_VALUE;
 
-  /** What an idle cluster also writes, such as the confirmation of the backup itself. */
+  /**
+   * What an idle cluster also writes, such as the confirmation of the backup itself, and what a
+   * restore discards.
+   */
   private static final Set<KindCase> UPKEEP =
       Set.of(
           KindCase.CHECK_STATE,
           KindCase.STATE_VERDICT,
           KindCase.EXPIRE_OPERATIONS,
+          KindCase.PUT_EVENT_SOURCE,
           KindCase.RESERVE_INODE_IDS,
           KindCase.TRIM_CHANGES,
           KindCase.TRIM_FEED);

@@ -64,6 +64,13 @@ public final class Repositories implements AutoCloseable {
     return configured;
   }
 
+  /** Whether a place is the configured repository, and not the same URI at another endpoint. */
+  boolean isConfigured(Place place) {
+    return !configured.uri().isEmpty()
+        && UfsLocation.parse(place.uri()).equals(UfsLocation.parse(configured.uri()))
+        && (place.options().isEmpty() || place.options().equals(configured.options()));
+  }
+
   /**
    * Opens one.
    *

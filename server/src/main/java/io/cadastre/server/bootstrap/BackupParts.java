@@ -54,11 +54,13 @@ record BackupParts(
                 configuration.get(ConfigKeys.BACKUP_OPTIONS)),
             configuration.get(ConfigKeys.BACKUP_RATE));
     RepositoryClaim claim =
-        new RepositoryClaim(repositories, storage.identity().clusterId(), storage.groupId());
+        new RepositoryClaim(
+            repositories, storage.identity().clusterId(), storage.groupId(), journal::view);
     MemberBackup backup =
         new MemberBackup(
             new MemberBackup.Maker(name, Build.VERSION, storage.groupId()),
             repositories,
+            claim,
             () -> storage.store().rows(),
             () -> journal.engine().applied().term(),
             checks::progress);
@@ -132,7 +134,12 @@ record BackupParts(
   List<HealthWarning> warnings() {
     List<HealthWarning> warnings =
         new ArrayList<>(WarningCode.BACKUP_OVERDUE.warnings(shelf.warnings()));
-    warnings.addAll(WarningCode.BACKUP_FAILING.warnings(shelf.failureWarnings()));
+    List<String> mismatch = claim.mismatchWarnings();
+    warnings.addAll(
+        WarningCode.BACKUP_FAILING.warnings(
+            mismatch.isEmpty() ? shelf.failureWarnings() : mismatch));
+    warnings.addAll(WarningCode.BACKUP_FAILING.warnings(shelf.damageWarnings(false)));
+    warnings.addAll(WarningCode.LOG_ARCHIVE_INCOMPLETE.warnings(shelf.damageWarnings(true)));
     warnings.addAll(WarningCode.BACKUP_REPOSITORY_IN_USE.warnings(claim.warnings()));
     warnings.addAll(WarningCode.LOG_ARCHIVE_INCOMPLETE.warnings(archiver.warnings()));
     return warnings;

@@ -240,7 +240,8 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
         () ->
             backup.start(
                 new Repositories.Place(request.getRepository(), request.getOptionsMap()),
-                request.getCreateDirectory()),
+                request.getCreateDirectory(),
+                request.getInitialize()),
         error ->
             BackupStatus.newBuilder()
                 .setNode(node)

@@ -50,12 +50,15 @@ class BackupSchedulerTest {
         new Repositories.Place(
             "file://" + Files.createDirectory(directory.resolve("backups")), Map.of());
     Repositories repositories = new Repositories(new UnderFileSystems(), DAY, place, 1 << 20);
-    RepositoryClaim claim = new RepositoryClaim(repositories, CLUSTER, GROUP);
     MemberBackup.Maker maker = new MemberBackup.Maker("m1", "test", GROUP);
     Checks checks = new Checks();
-    try (LeadershipOfOne one = new LeadershipOfOne(directory.resolve("master"));
+    LeadershipOfOne one = new LeadershipOfOne(directory.resolve("master"));
+    RepositoryClaim claim =
+        new RepositoryClaim(repositories, CLUSTER, GROUP, one.leadership()::view);
+    try (one;
         LogArchiver archiver = new LogArchiver(repositories, claim, GROUP, null, Duration.ZERO);
-        MemberBackup own = new MemberBackup(maker, repositories, () -> 0, () -> 1, index -> 0)) {
+        MemberBackup own =
+            new MemberBackup(maker, repositories, claim, () -> 0, () -> 1, index -> 0)) {
       BackupShelf shelf = new BackupShelf(repositories, GROUP, DAY, DAY, () -> true);
       Dialer dialer = new Dialer(Optional.empty());
       BackupScheduler scheduler =

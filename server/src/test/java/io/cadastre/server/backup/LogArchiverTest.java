@@ -75,7 +75,7 @@ class LogArchiverTest {
         LogArchiver archiver =
             new LogArchiver(
                 repositories,
-                new RepositoryClaim(repositories, group, group.toString()),
+                new RepositoryClaim(repositories, group, group.toString(), master::view),
                 group.toString(),
                 master.raft(),
                 Duration.ofMinutes(10))) {
@@ -168,7 +168,8 @@ class LogArchiverTest {
 
   private static LogArchiver archiver(
       Repositories repositories, UUID group, TestMaster master, Duration interval) {
-    RepositoryClaim claim = new RepositoryClaim(repositories, group, group.toString());
+    RepositoryClaim claim =
+        new RepositoryClaim(repositories, group, group.toString(), master::view);
     return new LogArchiver(repositories, claim, group.toString(), master.raft(), interval);
   }
 

@@ -8,14 +8,44 @@ import io.cadastre.ufs.spi.UfsSettings;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import io.cadastre.ufs.spi.UnderFileSystemFactory;
 import io.cadastre.ufs.spi.UnderFileSystems;
+import java.io.IOException;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 
 /** Local directories as repositories, with a hook that may delay or fail each request. */
 final class ObservedRepository implements UnderFileSystemFactory {
   private final UnderFileSystemFactory local = new LocalUnderFileSystemFactory();
   private volatile BiConsumer<String, String> hook = (request, path) -> {};
+
+  private final ReadWriteLock requests = new ReentrantReadWriteLock();
+
+  interface Change {
+    void run() throws IOException;
+  }
+
+  /** Changes the directory while no request is in flight. */
+  void pause(Change change) throws IOException {
+    requests.writeLock().lock();
+    try {
+      change.run();
+    } finally {
+      requests.writeLock().unlock();
+    }
+  }
+
+  private <T> T send(String request, String path, Supplier<T> call) {
+    hook.accept(request, path);
+    requests.readLock().lock();
+    try {
+      return call.get();
+    } finally {
+      requests.readLock().unlock();
+    }
+  }
 
   UnderFileSystems stores() {
     return new UnderFileSystems(List.of(this));
@@ -47,20 +77,17 @@ final class ObservedRepository implements UnderFileSystemFactory {
 
       @Override
       public List<Entry> list(String directory, StoreDeadline deadline) {
-        hook.accept("list", directory);
-        return files.list(directory, deadline);
+        return send("list", directory, () -> files.list(directory, deadline));
       }
 
       @Override
       public byte[] read(String file, int maxBytes, StoreDeadline deadline) {
-        hook.accept("read", file);
-        return files.read(file, maxBytes, deadline);
+        return send("read", file, () -> files.read(file, maxBytes, deadline));
       }
 
       @Override
       public boolean create(String file, byte[] content, StoreDeadline deadline) {
-        hook.accept("create", file);
-        return files.create(file, content, deadline);
+        return send("create", file, () -> files.create(file, content, deadline));
       }
 
       @Override

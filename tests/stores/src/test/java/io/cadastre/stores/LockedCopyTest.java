@@ -83,7 +83,7 @@ class LockedCopyTest {
 
   private RepositoryCopy.Result run(Path source, ObjectLock lock) {
     RepositoryCopy.Settings settings =
-        new RepositoryCopy.Settings(WEEK, Optional.ofNullable(lock), false);
+        new RepositoryCopy.Settings(WEEK, Optional.ofNullable(lock), false, true);
     return new RepositoryCopy(new DirectoryFiles(source), copy, settings, Progress.NONE).run(now);
   }
 

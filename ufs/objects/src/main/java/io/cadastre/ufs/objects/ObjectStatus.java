@@ -94,8 +94,16 @@ public record ObjectStatus(
       return Optional.empty();
     }
     String directory = key.substring(prefix.length(), key.lastIndexOf('/') + 1);
+    if (isArchive(storageClass)) {
+      return Optional.of(new KeyNote.Archived(directory, key.substring(key.lastIndexOf('/') + 1)));
+    }
     return Optional.of(
         exact ? new KeyNote.Marker(directory, toFile("")) : new KeyNote.Inexact(directory));
+  }
+
+  /** Whether the objects of a storage class must be retrieved before they can be read. */
+  public static boolean isArchive(String storageClass) {
+    return "GLACIER".equals(storageClass) || "DEEP_ARCHIVE".equals(storageClass);
   }
 
   private boolean isShownByStatus() {

@@ -1,5 +1,6 @@
 package io.cadastre.ufs.s3;
 
+import io.cadastre.ufs.objects.ObjectStatus;
 import io.cadastre.ufs.s3.request.Encryption;
 import io.cadastre.ufs.spi.UfsException;
 import java.time.Instant;
@@ -26,7 +27,6 @@ record ObjectHeaders(Map<String, String> settings, Map<String, String> metadata,
 
   static final String STORAGE_CLASS = "x-amz-storage-class";
   private static final String LOCK = "x-amz-object-lock-";
-  private static final Set<String> ARCHIVES = Set.of("GLACIER", "DEEP_ARCHIVE");
   private static final Set<String> CONTENT =
       Set.of(
           "cache-control",
@@ -45,8 +45,7 @@ record ObjectHeaders(Map<String, String> settings, Map<String, String> metadata,
 
   /** Whether the object is readable only through a temporary restore, which a copy does not get. */
   static boolean isRestored(HeadObjectResponse object) {
-    return object.restore() != null
-        && ARCHIVES.contains(String.valueOf(object.storageClassAsString()));
+    return object.restore() != null && ObjectStatus.isArchive(object.storageClassAsString());
   }
 
   static ObjectHeaders of(HeadObjectResponse original, RequestStamp stamp) {
@@ -106,7 +105,7 @@ record ObjectHeaders(Map<String, String> settings, Map<String, String> metadata,
   }
 
   boolean isArchived() {
-    return ARCHIVES.contains(settings.getOrDefault(STORAGE_CLASS, ""));
+    return ObjectStatus.isArchive(settings.get(STORAGE_CLASS));
   }
 
   boolean hasLock() {

@@ -62,6 +62,18 @@ class FileOutcomesTest {
   }
 
   @Test
+  void aListingShowsWhichFilesAreArchived() {
+    start(true, "on");
+    StoreDeadline deadline = StoreDeadline.after(Duration.ofSeconds(30));
+    create("cold");
+    files.create("d/g", new byte[1], deadline);
+    server.bucket.archive("root/d/f");
+    assertThat(files.list("d", deadline))
+        .map(UfsFiles.Entry::isArchived)
+        .containsExactly(true, false);
+  }
+
+  @Test
   void whatNobodyAnsweredIsUnknown() {
     start(true, "on");
     loseAnswers(2);

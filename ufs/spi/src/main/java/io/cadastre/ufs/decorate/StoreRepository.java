@@ -82,7 +82,12 @@ public final class StoreRepository implements RepositoryFiles {
     return listed.stream()
         .map(
             entry ->
-                new Entry(entry.name(), entry.isDirectory(), entry.bytes(), entry.modifiedMillis()))
+                new Entry(
+                    entry.name(),
+                    entry.isDirectory(),
+                    entry.bytes(),
+                    entry.modifiedMillis(),
+                    entry.isArchived()))
         .toList();
   }
 

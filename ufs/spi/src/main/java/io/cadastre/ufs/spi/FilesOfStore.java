@@ -3,12 +3,13 @@ package io.cadastre.ufs.spi;
 import io.cadastre.ufs.spi.UfsException.Kind;
 import io.cadastre.ufs.spi.UfsListing.UnreadableEntry;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /**
  * The base class for a store's {@link UfsFiles}. It lists and deletes files as a mount of the same
@@ -48,7 +49,8 @@ public abstract class FilesOfStore implements UfsFiles {
     begin(deadline);
     List<Entry> entries = new ArrayList<>();
     try {
-      forEach(directory, deadline, status -> add(entries, directory, status));
+      forEach(
+          directory, deadline, (status, isArchived) -> add(entries, directory, status, isArchived));
     } catch (UfsException e) {
       if (e.kind() == Kind.ABSENT) {
         return List.of();
@@ -58,7 +60,7 @@ public abstract class FilesOfStore implements UfsFiles {
     return entries;
   }
 
-  private void add(List<Entry> entries, String directory, UfsStatus status) {
+  private void add(List<Entry> entries, String directory, UfsStatus status, boolean isArchived) {
     if (status.isSymlink()) {
       throw notAFile(UfsPath.child(directory, status.name()), "it is a symbolic link");
     }
@@ -68,11 +70,19 @@ public abstract class FilesOfStore implements UfsFiles {
     }
     if (!status.name().startsWith(UNFINISHED)) {
       entries.add(
-          new Entry(status.name(), status.isDirectory(), status.size(), status.mtimeMillis()));
+          new Entry(
+              status.name(),
+              status.isDirectory(),
+              status.size(),
+              status.mtimeMillis(),
+              isArchived));
     }
   }
 
-  private void forEach(String directory, StoreDeadline deadline, Consumer<UfsStatus> entry) {
+  /** The visitor gets each entry, and whether it is archived. */
+  private void forEach(
+      String directory, StoreDeadline deadline, BiConsumer<UfsStatus, Boolean> visitor) {
+    Set<String> archived = new HashSet<>();
     try (UfsListing listing = store.list(directory, null, deadline)) {
       UfsListing.Page page;
       do {
@@ -87,7 +97,12 @@ public abstract class FilesOfStore implements UfsFiles {
                   + ": "
                   + unreadable.reason());
         }
-        page.entries().forEach(entry);
+        for (KeyNote note : page.notes()) {
+          if (note instanceof KeyNote.Archived file) {
+            archived.add(file.name());
+          }
+        }
+        page.entries().forEach(status -> visitor.accept(status, archived.remove(status.name())));
       } while (!page.last());
     }
   }
@@ -175,7 +190,7 @@ public abstract class FilesOfStore implements UfsFiles {
     forEach(
         directory,
         deadline,
-        status -> {
+        (status, isArchived) -> {
           if (status.name().startsWith(UNFINISHED) && status.mtimeMillis() < oldest) {
             left.add(UfsPath.child(directory, status.name()));
           }

@@ -20,4 +20,9 @@ public sealed interface KeyNote {
    * bucket lists, such as a storage class.
    */
   record Inexact(String directory) implements KeyNote {}
+
+  /**
+   * As {@link Inexact}, for an object that cannot be read until it is retrieved from an archive.
+   */
+  record Archived(String directory, String name) implements KeyNote {}
 }

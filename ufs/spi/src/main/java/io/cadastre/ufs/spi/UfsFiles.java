@@ -28,8 +28,15 @@ public interface UfsFiles extends AutoCloseable {
    * @param bytes the size; 0 for a directory
    * @param modifiedMillis by the store's clock; 0 for a directory in a store without real
    *     directories
+   * @param isArchived whether reads fail until the store has retrieved the file from an archive
    */
-  record Entry(String name, boolean isDirectory, long bytes, long modifiedMillis) {}
+  record Entry(
+      String name, boolean isDirectory, long bytes, long modifiedMillis, boolean isArchived) {
+    /** Creates an entry that can be read immediately. */
+    public Entry(String name, boolean isDirectory, long bytes, long modifiedMillis) {
+      this(name, isDirectory, bytes, modifiedMillis, false);
+    }
+  }
 
   /** Returns a path's full URI, for messages. No I/O. */
   String uriOf(String path);

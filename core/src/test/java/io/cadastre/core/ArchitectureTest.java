@@ -35,7 +35,12 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule BUCKET =
       onlyImports(
-          "io.cadastre.core.bucket", "io.cadastre.core.path", "javax.crypto..", "javax.xml.stream");
+          "io.cadastre.core.bucket",
+          "io.cadastre.core.path",
+          "javax.crypto..",
+          "javax.xml.stream",
+          "io.cadastre.core.config",
+          "io.cadastre.core.error");
 
   @ArchTest static final ArchRule TIME = onlyImports("io.cadastre.core.time");
 

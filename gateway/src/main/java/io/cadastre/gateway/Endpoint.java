@@ -12,9 +12,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import software.amazon.awssdk.profiles.ProfileFile;
-import software.amazon.awssdk.profiles.ProfileProperty;
 
 /**
  * The one S3 service that a gateway contacts. No request and no mount can name another.
@@ -33,12 +30,9 @@ record Endpoint(
 
   static Endpoint of(Configuration configuration, Map<String, String> environment) {
     Optional<URI> custom =
-        Stream.of(
-                configuration.get(ConfigKeys.GATEWAY_S3_ENDPOINT),
-                environment.get("AWS_ENDPOINT_URL_S3"),
-                environment.get("AWS_ENDPOINT_URL"))
-            .filter(text -> text != null && !text.isBlank())
-            .findFirst()
+        Optional.of(configuration.get(ConfigKeys.GATEWAY_S3_ENDPOINT))
+            .filter(text -> !text.isBlank())
+            .or(() -> GatewayProfile.read().endpoint(GatewayProfile.name(environment), environment))
             .map(Endpoint::parse);
     String region = configuration.get(ConfigKeys.GATEWAY_S3_REGION);
     if (!isRegion(custom, region)) {
@@ -64,11 +58,7 @@ record Endpoint(
   private static Optional<String> hostRegion(Map<String, String> environment) {
     return Optional.ofNullable(environment.get("AWS_REGION"))
         .filter(region -> !region.isBlank())
-        .or(
-            () ->
-                ProfileFile.defaultProfileFile()
-                    .profile(environment.getOrDefault("AWS_PROFILE", "default"))
-                    .flatMap(profile -> profile.property(ProfileProperty.REGION)))
+        .or(() -> GatewayProfile.read().property(GatewayProfile.name(environment), "region"))
         .or(() -> Optional.ofNullable(environment.get("AWS_DEFAULT_REGION")))
         .map(String::strip);
   }

@@ -70,7 +70,11 @@ final class StoreCredentials {
     return new ParsedFiles<>(
         List.of(
             ProfileFileLocation.credentialsFilePath(), ProfileFileLocation.configurationFilePath()),
-        ProfileFile::defaultProfileFile,
+        () ->
+            ProfileFile.builder()
+                .type(ProfileFile.Type.CREDENTIALS)
+                .content(GatewayProfile.read().asCredentialsFile())
+                .build(),
         TimeSource.system());
   }
 

@@ -1,5 +1,6 @@
 package io.cadastre.gateway;
 
+import io.cadastre.core.bucket.AwsProfiles;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
 import io.cadastre.core.error.ErrorCode;
@@ -11,6 +12,7 @@ import io.cadastre.core.tls.TlsFiles;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
 
@@ -39,11 +41,12 @@ final class Tls {
   }
 
   static SslContext forStore(Configuration configuration) {
-    String setting = ConfigKeys.GATEWAY_S3_CA_FILE.name();
+    Optional<Path> own = configuration.get(ConfigKeys.GATEWAY_S3_CA_FILE);
+    String setting = own.isPresent() ? ConfigKeys.GATEWAY_S3_CA_FILE.name() : AwsProfiles.CA_BUNDLE;
+    Map<String, String> environment = System.getenv();
     SslContextBuilder builder =
         SslContextBuilder.forClient().endpointIdentificationAlgorithm("HTTPS");
-    configuration
-        .get(ConfigKeys.GATEWAY_S3_CA_FILE)
+    own.or(() -> GatewayProfile.read().caBundle(GatewayProfile.name(environment), environment))
         .ifPresent(
             file ->
                 builder.trustManager(

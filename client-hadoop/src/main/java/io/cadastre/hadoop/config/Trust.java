@@ -33,7 +33,9 @@ public final class Trust {
       byte[] certificates = Files.readAllBytes(Paths.get(file));
       String key = new String(certificates, StandardCharsets.ISO_8859_1);
       if (!FACTORIES.containsKey(key)) {
-        FACTORIES.put(key, trusting(new ByteArrayInputStream(certificates)));
+        FACTORIES.put(
+            key,
+            trusting(new ByteArrayInputStream(plain(key).getBytes(StandardCharsets.ISO_8859_1))));
       }
       return FACTORIES.get(key);
     } catch (IOException | GeneralSecurityException e) {
@@ -47,6 +49,15 @@ public final class Trust {
               + " extracts the certificate from a file that also has a key",
           e);
     }
+  }
+
+  /** Removes from PEM what Java's parser refuses: a byte order mark, UTF-16 and indentation. */
+  private static String plain(String bytes) {
+    String text = bytes.replace("\0", "");
+    int start = text.indexOf("-----BEGIN ");
+    return start < 0
+        ? bytes
+        : text.substring(start).replaceAll("(?m)^[ \t]+|[ \t]+$", "").trim() + "\n";
   }
 
   private static SSLSocketFactory trusting(InputStream in)

@@ -89,8 +89,8 @@ public interface GatewayKeys {
           .defaultValue("")
           .doc(
               "The URL of the store, with the same host and port as the mounts'"
-                  + " s3.endpoint. If empty, AWS_ENDPOINT_URL_S3 or AWS_ENDPOINT_URL applies, or"
-                  + " else AWS.");
+                  + " s3.endpoint. If empty, AWS_ENDPOINT_URL_S3, AWS_ENDPOINT_URL or the AWS profile"
+                  + " applies, or else AWS.");
 
   ConfigKey<String> GATEWAY_S3_REGION =
       key("cadastre.gateway.s3.region", ValueTypes.string(false, "a region, such as eu-central-1"))
@@ -128,6 +128,6 @@ public interface GatewayKeys {
           .scopes(CLIENT)
           .defaultValue("")
           .doc(
-              "A PEM file with the only CAs to trust for the store. If empty, the JVM's"
-                  + " trust store applies.");
+              "A PEM file with the only CAs to trust for the store. If empty, AWS_CA_BUNDLE"
+                  + " or the AWS profile applies, or else the JVM's trust store.");
 }

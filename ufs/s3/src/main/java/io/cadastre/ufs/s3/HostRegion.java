@@ -5,9 +5,6 @@ import java.util.Set;
 import java.util.function.Function;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.core.SdkSystemSetting;
-import software.amazon.awssdk.profiles.ProfileFile;
-import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
-import software.amazon.awssdk.profiles.ProfileProperty;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.DelegatingS3Client;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -29,18 +26,10 @@ public final class HostRegion {
    * fail outside EC2. Like the AWS CLI, it also knows AWS_DEFAULT_REGION.
    */
   public static String of(S3Options options) {
-    String profile =
-        options.credentials() instanceof S3Options.Credentials.Profile named
-            ? named.name()
-            : ProfileFileSystemSetting.AWS_PROFILE.getStringValueOrThrow();
     return SdkSystemSetting.AWS_REGION
         .getStringValue()
         .filter(region -> !region.isBlank())
-        .or(
-            () ->
-                ProfileFile.defaultProfileFile()
-                    .profile(profile)
-                    .flatMap(found -> found.property(ProfileProperty.REGION)))
+        .or(() -> new HostProfile(options).region())
         .or(() -> Optional.ofNullable(System.getenv("AWS_DEFAULT_REGION")))
         .map(String::strip)
         // A name such as "auto" is meant for another store, and is not a host of AWS.

@@ -1,5 +1,6 @@
 package io.cadastre.ufs.s3;
 
+import io.cadastre.core.bucket.AwsProfiles;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.ufs.s3.request.DirectHeads;
 import io.cadastre.ufs.s3.request.RequestTimeouts;
@@ -84,15 +85,17 @@ public final class S3Clients {
    * @throws MetadataException INVALID_ARGUMENT as {@link #connect}
    */
   public static SqsClient queue(S3Options options, QueueOptions queue) {
+    HostProfile profile = new HostProfile(options);
     try {
       return SqsClient.builder()
-          .httpClientBuilder(http(options).socketTimeout(QUEUE_TIMEOUT))
-          .credentialsProvider(S3Credentials.of(options.credentials()))
+          .httpClientBuilder(http(options, profile).socketTimeout(QUEUE_TIMEOUT))
+          .credentialsProvider(S3Credentials.of(options.credentials(), profile))
           .region(Region.of(queue.region().orElseGet(() -> HostRegion.of(options))))
           .endpointOverride(queue.endpoint())
           .overrideConfiguration(
               override ->
-                  override
+                  profile
+                      .select(override)
                       .scheduledExecutorService(RequestTimeouts.scheduler())
                       .retryStrategy(retries(options)))
           .build();
@@ -102,7 +105,7 @@ public final class S3Clients {
     }
   }
 
-  private static Apache5HttpClient.Builder http(S3Options options) {
+  private static Apache5HttpClient.Builder http(S3Options options, HostProfile profile) {
     Apache5HttpClient.Builder http =
         Apache5HttpClient.builder()
             .maxConnections(options.connectionsMax())
@@ -110,18 +113,22 @@ public final class S3Clients {
             .connectionAcquisitionTimeout(options.requestTimeout());
     options
         .caFile()
-        .map(file -> TrustedCertificates.of(S3Options.CA_FILE, file))
+        .map(file -> TrustedCertificates.of("option " + S3Options.CA_FILE, file))
+        .or(
+            () ->
+                profile.caBundle().map(file -> TrustedCertificates.of(AwsProfiles.CA_BUNDLE, file)))
         .ifPresent(managers -> http.tlsTrustManagersProvider(() -> managers));
     return http;
   }
 
   private static Connected open(S3Options options, RequestMeter meter) {
-    AwsCredentialsProvider credentials = S3Credentials.of(options.credentials());
+    HostProfile profile = new HostProfile(options);
+    AwsCredentialsProvider credentials = S3Credentials.of(options.credentials(), profile);
     DirectHeads heads = new DirectHeads(credentials);
     ProductWatch watch = new ProductWatch(options);
     S3ClientBuilder builder =
         S3Client.builder()
-            .httpClientBuilder(heads.sharing(http(options).socketTimeout(MAX_SILENCE)))
+            .httpClientBuilder(heads.sharing(http(options, profile).socketTimeout(MAX_SILENCE)))
             .credentialsProvider(credentials)
             .forcePathStyle(options.pathStyle())
             .disableS3ExpressSessionAuth(true)
@@ -131,7 +138,7 @@ public final class S3Clients {
             .serviceConfiguration(service -> service.chunkedEncodingEnabled(false))
             .overrideConfiguration(
                 override ->
-                    payer(override, options)
+                    payer(profile.select(override), options)
                         .apiCallAttemptTimeout(options.requestTimeout())
                         .scheduledExecutorService(RequestTimeouts.scheduler())
                         .addExecutionInterceptor(meter)

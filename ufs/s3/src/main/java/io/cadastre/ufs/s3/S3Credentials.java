@@ -1,9 +1,6 @@
 package io.cadastre.ufs.s3;
 
-import io.cadastre.core.file.ParsedFiles;
-import io.cadastre.core.time.TimeSource;
-import java.util.List;
-import java.util.function.Supplier;
+import io.cadastre.core.error.MetadataException;
 import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
@@ -18,8 +15,6 @@ import software.amazon.awssdk.auth.credentials.SystemPropertyCredentialsProvider
 import software.amazon.awssdk.auth.credentials.WebIdentityTokenFileCredentialsProvider;
 import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.core.exception.SdkClientException;
-import software.amazon.awssdk.profiles.ProfileFile;
-import software.amazon.awssdk.profiles.ProfileFileLocation;
 import software.amazon.awssdk.utils.SdkAutoCloseable;
 
 /**
@@ -31,13 +26,15 @@ public final class S3Credentials implements AwsCredentialsProvider, SdkAutoClose
   public static final String FAILED = "Unable to load credentials";
 
   private final AwsCredentialsProvider source;
+  private final HostProfile profile;
 
-  private S3Credentials(AwsCredentialsProvider source) {
+  private S3Credentials(AwsCredentialsProvider source, HostProfile profile) {
+    this.profile = profile;
     this.source = source;
   }
 
   /** Sends nothing. */
-  static AwsCredentialsProvider of(S3Options.Credentials credentials) {
+  static AwsCredentialsProvider of(S3Options.Credentials credentials, HostProfile profile) {
     if (credentials instanceof S3Options.Credentials.Anonymous) {
       return AnonymousCredentialsProvider.create();
     } else if (credentials instanceof S3Options.Credentials.Key key) {
@@ -45,21 +42,22 @@ public final class S3Credentials implements AwsCredentialsProvider, SdkAutoClose
           key.sessionToken().isPresent()
               ? AwsSessionCredentials.create(key.id(), key.secret(), key.sessionToken().get())
               : AwsBasicCredentials.create(key.id(), key.secret()));
-    } else if (credentials instanceof S3Options.Credentials.Profile profile) {
+    } else if (credentials instanceof S3Options.Credentials.Profile named) {
       return new S3Credentials(
           ProfileCredentialsProvider.builder()
-              .profileName(profile.name())
-              .profileFile(profileFiles())
-              .build());
+              .profileName(named.name())
+              .profileFile(profile::file)
+              .build(),
+          profile);
     }
-    return new S3Credentials(ofEnvironment());
+    return new S3Credentials(ofEnvironment(profile), profile);
   }
 
   /**
    * The SDK's default chain, which ends at the web identity if there is one. Otherwise one failure
    * of STS would give a pod the role of its node, and the chain would keep that role.
    */
-  private static AwsCredentialsProvider ofEnvironment() {
+  private static AwsCredentialsProvider ofEnvironment(HostProfile profile) {
     if (SdkSystemSetting.AWS_WEB_IDENTITY_TOKEN_FILE.getNonDefaultStringValue().isPresent()
         && SdkSystemSetting.AWS_ROLE_ARN.getNonDefaultStringValue().isPresent()) {
       return AwsCredentialsProviderChain.of(
@@ -67,16 +65,7 @@ public final class S3Credentials implements AwsCredentialsProvider, SdkAutoClose
           EnvironmentVariableCredentialsProvider.create(),
           WebIdentityTokenFileCredentialsProvider.create());
     }
-    return DefaultCredentialsProvider.builder().profileFile(profileFiles()).build();
-  }
-
-  /** The SDK's own supplier misses a replaced file that has an older modification time. */
-  private static Supplier<ProfileFile> profileFiles() {
-    return new ParsedFiles<>(
-        List.of(
-            ProfileFileLocation.credentialsFilePath(), ProfileFileLocation.configurationFilePath()),
-        ProfileFile::defaultProfileFile,
-        TimeSource.system());
+    return DefaultCredentialsProvider.builder().profileFile(profile::file).build();
   }
 
   @Override
@@ -85,6 +74,9 @@ public final class S3Credentials implements AwsCredentialsProvider, SdkAutoClose
       return source.resolveCredentials();
     } catch (RuntimeException e) {
       String reason = String.valueOf(e.getMessage());
+      if (reason.contains("Profile") && !(e instanceof MetadataException)) {
+        reason += "; the profiles are in " + profile.sources();
+      }
       throw SdkClientException.create(
           reason.startsWith(FAILED) ? reason : FAILED + ": " + reason, e);
     }

@@ -14,6 +14,7 @@ import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
 import io.cadastre.ufs.spi.UfsSettings;
 import io.cadastre.ufs.spi.UnderFileSystem;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -274,6 +275,30 @@ class EndpointsTest {
       assertThat(signed).startsWith("OLD").endsWith("NEWER");
     } finally {
       System.clearProperty("aws.sharedCredentialsFile");
+    }
+  }
+
+  @Test
+  void aProfileNamesItsOwnEndpointAndAnErrorNamesItsFile(@TempDir Path directory)
+      throws IOException {
+    String text =
+        "[default]\nendpoint_url = http://127.0.0.1:1\n[profile p]\nAWS_ACCESS_KEY_ID = OWN\n"
+            + "aws_secret_access_key = secret\nendpoint_url = "
+            + server.endpoint();
+    Path file = Files.writeString(directory.resolve("config"), text);
+    System.setProperty("aws.configFile", file.toString());
+    try (UnderFileSystem store = S3Server.open("root", Map.of("s3.profile", "p"));
+        UnderFileSystem other =
+            S3Server.open(
+                "root", Map.of("s3.profile", "q", "s3.endpoint", server.endpoint().toString()))) {
+      assertThat(store.status("f", soon())).isEqualTo(StoreLookup.ABSENT);
+      assertThat(((StoreLookup.Unknown) other.status("f", soon())).cause())
+          .hasMessageContaining(file.toString());
+      Files.writeString(file, "[profile p]\n  region = eu-west-1");
+      assertThatThrownBy(() -> S3Server.open("root", S3Server.options(server.endpoint())))
+          .hasMessageContainingAll(file.toString(), "line 2", "indent");
+    } finally {
+      System.clearProperty("aws.configFile");
     }
   }
 

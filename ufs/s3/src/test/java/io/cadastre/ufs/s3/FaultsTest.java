@@ -378,7 +378,7 @@ class FaultsTest {
     assertRefused("s3.retries.max", "-1", "from 0 to 20");
     assertRefused("s3.connect.timeout", "soon", "expected a duration");
     assertRefused("s3.access.key.id", "id", "s3.secret.key");
-    assertRefused("s3.ca.file", empty.toString(), "no certificate");
+    assertRefused("s3.ca.file", empty.toString(), "is not a PEM or DER file");
     assertRefused("s3.ca.file", directory.resolve("none").toString(), "cannot be read");
     assertRefused("s3.conditions", "perhaps", "auto, on or off");
     for (String prices :

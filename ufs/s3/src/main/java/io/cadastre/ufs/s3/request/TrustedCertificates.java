@@ -1,15 +1,14 @@
 package io.cadastre.ufs.s3.request;
 
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.tls.PemFile;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
-import java.util.Collection;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
@@ -20,16 +19,13 @@ public final class TrustedCertificates {
   /**
    * Reads a file of certificates, PEM or DER.
    *
-   * @param option the mount option that names the file
+   * @param setting what names the file, for messages
    * @throws MetadataException INVALID_ARGUMENT if it cannot be read or has none
    */
-  public static TrustManager[] of(String option, Path file) {
-    try (InputStream in = Files.newInputStream(file)) {
-      Collection<? extends Certificate> certificates =
-          CertificateFactory.getInstance("X.509").generateCertificates(in);
-      if (certificates.isEmpty()) {
-        throw bad(option, file, "has no certificate");
-      }
+  public static TrustManager[] of(String setting, Path file) {
+    List<X509Certificate> certificates =
+        PemFile.certificates(setting, file, PemFile.read(setting, file));
+    try {
       KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
       trusted.load(null, null);
       int number = 0;
@@ -40,14 +36,8 @@ public final class TrustedCertificates {
           TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
       factory.init(trusted);
       return factory.getTrustManagers();
-    } catch (IOException e) {
-      throw bad(option, file, "cannot be read on this master");
-    } catch (GeneralSecurityException e) {
-      throw bad(option, file, "has no certificate in PEM format: " + e.getMessage());
+    } catch (IOException | GeneralSecurityException e) {
+      throw MetadataException.invalid(setting, file + " cannot be trusted: " + e.getMessage());
     }
-  }
-
-  private static MetadataException bad(String option, Path file, String problem) {
-    return MetadataException.invalid("option " + option, "'" + file + "' " + problem);
   }
 }

@@ -6,7 +6,7 @@
 <Configuration status="error">
   <Appenders>
     <Console name="stderr" target="SYSTEM_ERR">
-      <PatternLayout pattern="cadastre: %-5level %logger{1.} - %msg%n%throwable{0}" charset="UTF-8"/>
+      <PatternLayout pattern="cadastre: %-5level %logger{1.} - %replace{%msg}{\R|[\x1C-\x1E]}{\\n}%n%throwable{0}" charset="UTF-8"/>
     </Console>
   </Appenders>
   <Loggers>

@@ -6,15 +6,18 @@
 <Configuration status="warn" shutdownHook="disable">
   <Properties>
     <Property name="dir">${sys:cadastre.logs.dir:-logs}</Property>
-    <Property name="pattern">%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX}{UTC} %-5level [%threadName] %logger{1.} - %msg%n%xThrowable</Property>
+    <!-- Line ends are escaped, so that a name cannot forge a line. A stack trace keeps only its own. -->
+    <Property name="line">%replace{[%threadName] %logger{1.} - %msg}{\R|[\x1C-\x1E]}{\\n}</Property>
+    <Property name="trace">%replace{%xThrowable}{(?!\n(\t|Caused by: |\z))(\R|[\x1C-\x1E])}{\\n}</Property>
+    <Property name="pattern">%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX}{UTC} %-5level ${line}%n${trace}</Property>
   </Properties>
 
   <Appenders>
     <Console name="console" target="SYSTEM_ERR">
-      <PatternLayout pattern="${pattern}" charset="UTF-8"/>
+      <PatternLayout pattern="${pattern}" alwaysWriteExceptions="false" charset="UTF-8"/>
     </Console>
     <RollingFile name="file" filePermissions="rw-r-----" fileName="${dir}/gateway.log" filePattern="${dir}/gateway.%i.log">
-      <PatternLayout pattern="${pattern}" charset="UTF-8"/>
+      <PatternLayout pattern="${pattern}" alwaysWriteExceptions="false" charset="UTF-8"/>
       <SizeBasedTriggeringPolicy size="64 MB"/>
       <DefaultRolloverStrategy max="3"/>
     </RollingFile>

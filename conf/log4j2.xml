@@ -9,19 +9,22 @@
   <Properties>
     <Property name="dir">${sys:cadastre.logs.dir:-logs}</Property>
     <Property name="node">${sys:cadastre.node:-master}</Property>
-    <Property name="pattern">%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX}{UTC} %-5level ${node} [%threadName] %logger{1.} - %msg%n%xThrowable</Property>
+    <!-- Line ends are escaped, so that a name cannot forge a line. A stack trace keeps only its own. -->
+    <Property name="line">%replace{[%threadName] %logger{1.} - %msg}{\R|[\x1C-\x1E]}{\\n}</Property>
+    <Property name="trace">%replace{%xThrowable}{(?!\n(\t|Caused by: |\z))(\R|[\x1C-\x1E])}{\\n}</Property>
+    <Property name="pattern">%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX}{UTC} %-5level ${node} ${line}%n${trace}</Property>
   </Properties>
 
   <Appenders>
     <RollingFile name="file" filePermissions="rw-r-----" fileName="${dir}/${node}.log" filePattern="${dir}/${node}.%i.log">
-      <PatternLayout pattern="${pattern}" charset="UTF-8"/>
+      <PatternLayout pattern="${pattern}" alwaysWriteExceptions="false" charset="UTF-8"/>
       <SizeBasedTriggeringPolicy size="64 MB"/>
       <DefaultRolloverStrategy max="10"/>
     </RollingFile>
 
     <Console name="console" target="SYSTEM_ERR">
       <ThresholdFilter level="${sys:cadastre.logs.console:-OFF}"/>
-      <PatternLayout pattern="${pattern}" charset="UTF-8"/>
+      <PatternLayout pattern="${pattern}" alwaysWriteExceptions="false" charset="UTF-8"/>
     </Console>
 
     <!-- A background thread writes audit lines in batches, so calls do not wait for the disk. Old files are not compressed,

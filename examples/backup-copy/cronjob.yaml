@@ -12,6 +12,8 @@ spec:
     spec:
       # The next run resumes a failed one.
       backoffLimit: 0
+      # A pod that never starts must not block all later runs.
+      activeDeadlineSeconds: 3600
       template:
         spec:
           restartPolicy: Never

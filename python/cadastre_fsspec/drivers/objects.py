@@ -110,7 +110,7 @@ def _is_aws(url: str) -> bool:
     region = r"[a-z]{2,4}(-[a-z]+)+-[0-9]+"
     forms = (rf"s3(-accesspoint)?(-fips)?(\.dualstack)?\.{region}", rf"s3(-fips)?\.{region}\.vpce", rf"s3(-external-1|-{region})?",
              r"s3-accelerate(\.dualstack)?", r"accesspoint\.s3-global")
-    return bool(re.fullmatch(rf"(.+\.)?({'|'.join(forms)})\.amazonaws\.com(\.cn)?", urlsplit(url).hostname or ""))
+    return bool(re.fullmatch(rf"(.+\.)?({'|'.join(forms)})\.amazonaws\.(com(\.cn)?|eu)", urlsplit(url).hostname or ""))
 
 
 def restore_tags(driver: Any, path: str, tagging: str) -> None:

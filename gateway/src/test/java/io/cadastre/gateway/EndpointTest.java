@@ -92,7 +92,7 @@ class EndpointTest {
     Endpoint endpoint = endpoint("https://" + host);
 
     assertThat(endpoint.isAws()).isEqualTo(isS3);
-    assertThat(endpoint.name()).isEqualTo(isS3 ? "aws" : host);
+    assertThat(endpoint.name()).isEqualTo(isS3 && !host.endsWith(".eu") ? "aws" : host);
   }
 
   @Test

@@ -87,6 +87,29 @@ class LogConfigurationTest {
         .isEqualTo("alice mkdir /a");
   }
 
+  @ParameterizedTest
+  @CsvSource({"log4j2.xml, master.log", "log4j2-gateway.xml, gateway.log"})
+  void aNameBeginsNoLineInAMessageOrAStackTrace(String configuration, String log)
+      throws IOException {
+    System.setProperty("cadastre.logs.dir", dir.toString());
+    String name = "a\nB\r\nB\rB\u000bB\u001eB\u0085B\u2028B\u2029B";
+    errorOutput(
+        () -> {
+          try (LoggerContext context = start(configuration)) {
+            context
+                .getLogger("io.cadastre.Some")
+                .warn("{}", name, new IOException(name, new Error("inner")));
+          }
+        });
+    String escaped = "a" + "\\nB".repeat(8);
+    assertThat(Files.readAllLines(dir.resolve(log)))
+        .filteredOn(line -> !line.startsWith("\t"))
+        .satisfiesExactly(
+            line -> assertThat(line).endsWith(" - " + escaped),
+            line -> assertThat(line).isEqualTo("java.io.IOException: " + escaped),
+            line -> assertThat(line).isEqualTo("Caused by: java.lang.Error: inner"));
+  }
+
   @Test
   void theConsoleSpeaksWhenAsked() {
     System.setProperty("cadastre.logs.dir", dir.toString());

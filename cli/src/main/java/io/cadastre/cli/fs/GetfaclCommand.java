@@ -89,7 +89,8 @@ final class GetfaclCommand extends EachPathCommand {
 
   private void printText(FileStatus status, String path) {
     int mode = status.getMode();
-    output().line("# file: " + output().name(path));
+    // Line ends are escaped as by the getfacl of Linux.
+    output().line("# file: " + output().name(path.replace("\n", "\\012").replace("\r", "\\015")));
     output().line("# owner: " + ListingFormat.field(status.getOwner()));
     output().line("# group: " + ListingFormat.field(status.getGroup()));
     if ((mode & 07000) != 0) {

@@ -83,7 +83,7 @@ public final class HealthCommand extends ClusterCommand {
                           + " ago"));
       UpgradeText.lines(asked.getUpgrade()).forEach(output()::line);
       warnings.backupsOff().ifPresent(output()::line);
-      warnings.lines().forEach(line -> output().line("Warning: " + output().name(line)));
+      warnings.lines().forEach(line -> output().line("Warning: " + ListingFormat.printable(line)));
     }
     return healthy ? ExitCodes.OK : ExitCodes.PARTIAL;
   }

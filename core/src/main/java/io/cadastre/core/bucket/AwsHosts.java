@@ -32,7 +32,9 @@ public final class AwsHosts {
                   "s3-accelerate(\\.dualstack)?",
                   "accesspoint\\.s3-global")
               + ")"
-              + DOMAIN);
+              + "("
+              + DOMAIN
+              + "|\\.amazonaws\\.eu)");
 
   private static final Pattern AMAZON_HOST = Pattern.compile(".+" + DOMAIN);
 
@@ -50,8 +52,11 @@ public final class AwsHosts {
     return AMAZON_HOST.matcher(endpoint.getHost()).matches() && !isS3(endpoint);
   }
 
-  /** The name of an endpoint's service in the identity and the place of a mount. */
+  /**
+   * The name of an endpoint's service in the identity and the place of a mount. The European
+   * Sovereign Cloud has its own buckets, so it is named by its host.
+   */
   public static String serviceName(URI endpoint) {
-    return isS3(endpoint) ? S3 : endpoint.getAuthority();
+    return isS3(endpoint) && !endpoint.getHost().endsWith(".eu") ? S3 : endpoint.getAuthority();
   }
 }

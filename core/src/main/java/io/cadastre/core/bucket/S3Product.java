@@ -44,6 +44,18 @@ public enum S3Product {
       Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
   private static final Pattern OZONE_HOST_ID = Pattern.compile("\\p{Alnum}{8,15}");
 
+  /** Swift's request ids end before the second hyphen. */
+  private static final Pattern CEPH_REQUEST_ID =
+      Pattern.compile("tx\\p{XDigit}{21}-\\p{XDigit}{10}-.+");
+
+  /**
+   * Whether a response is from Ceph, which before release 18 gives an object a new time when its
+   * tags or its ACL change. No response shows the release.
+   */
+  public static boolean isCeph(Function<String, Optional<String>> header) {
+    return header.apply(REQUEST_ID).filter(id -> CEPH_REQUEST_ID.matcher(id).matches()).isPresent();
+  }
+
   /** What the name of an endpoint shows. Sends nothing. */
   public static S3Product ofEndpoint(URI endpoint) {
     if (GOOGLE_HOST.matcher(endpoint.getHost()).matches()) {

@@ -111,7 +111,7 @@ final class GuardedServer implements InvocationHandler {
     }
     String candidate = request.getServerRequest().getRequestorId().toStringUtf8();
     return peers.mayVote(candidate, PeerStates.of(request), division)
-        ? votes.answer(request, server.requestVote(request), division)
+        ? votes.answer(request, server.requestVote(request))
         : VoteGuard.refusal(request, division.getInfo().getCurrentTerm());
   }
 

@@ -4,9 +4,11 @@ import java.io.ByteArrayOutputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Field;
+import java.nio.channels.AsynchronousFileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -52,7 +54,9 @@ final class VoteFile implements RaftStorageMetadataFile {
     return stored;
   }
 
-  /** After a failure, the file is unchanged. Ratis deletes the temporary one at its next start. */
+  /**
+   * After a failed write, the file is unchanged. Ratis deletes the temporary one at its next start.
+   */
   @Override
   public synchronized void persist(RaftStorageMetadata next) throws IOException {
     if (next.equals(stored)) {
@@ -70,6 +74,11 @@ final class VoteFile implements RaftStorageMetadataFile {
       out.getFD().sync();
     }
     Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+    // Unlike a FileChannel, this one is not closed by an interrupt.
+    try (AsynchronousFileChannel directory =
+        AsynchronousFileChannel.open(file.getParent(), StandardOpenOption.READ)) {
+      directory.force(true);
+    }
     stored = next;
   }
 }

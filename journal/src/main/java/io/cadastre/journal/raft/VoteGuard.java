@@ -1,7 +1,5 @@
 package io.cadastre.journal.raft;
 
-import io.cadastre.journal.snapshot.DirectoryTree;
-import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -11,7 +9,6 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
-import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
@@ -63,11 +60,8 @@ final class VoteGuard {
    * The answer that may be given.
    *
    * @param said Ratis' answer
-   * @throws IOException if the vote cannot be forced to the disk; it must not be given then
    */
-  RequestVoteReplyProto answer(
-      RequestVoteRequestProto request, RequestVoteReplyProto said, RaftServer.Division division)
-      throws IOException {
+  RequestVoteReplyProto answer(RequestVoteRequestProto request, RequestVoteReplyProto said) {
     ByteString candidate = request.getServerRequest().getRequestorId();
     long now = System.nanoTime();
     if (request.getPreVote()) {
@@ -84,7 +78,6 @@ final class VoteGuard {
       no.getServerReplyBuilder().setSuccess(false);
       return no.build();
     }
-    DirectoryTree.sync(division.getRaftStorage().getStorageDir().getCurrentDir().toPath());
     return said;
   }
 

@@ -118,7 +118,7 @@ record AuditLine(
     int plainFrom = 0;
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
-      if (c <= ' ' || c == 0x7f || c == '\\') {
+      if (c <= ' ' || (c >= 0x7f && c <= 0x9f) || c == '\\' || c == 0x2028 || c == 0x2029) {
         line.append(text, plainFrom, i).append("\\u").append(HexFormat.of().toHexDigits(c));
         plainFrom = i + 1;
       }

@@ -76,14 +76,14 @@ class AuditLogTest {
   @Test
   void aLineSaysWhenWhereWhoWhatAndStaysALine() {
     try (AuditLog audit = audit()) {
-      audit.write(ALICE, "mkdir", "/a b\nc", "OK", 812_345);
+      audit.write(ALICE, "mkdir", "/a b\nc\u0085\u2028", "OK", 812_345);
       await().until(() -> !written.isEmpty());
       assertThat(written)
           .singleElement()
           .asString()
           .matches(
               "\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{3}Z m1 user=alice"
-                  + " from=127\\.0\\.0\\.1:9 op=mkdir path=/a\\\\u0020b\\\\u000ac result=OK"
+                  + " from=127\\.0\\.0\\.1:9 op=mkdir path=/a\\\\u0020b\\\\u000ac\\\\u0085\\\\u2028 result=OK"
                   + " micros=812");
     }
   }

@@ -60,7 +60,13 @@ final class EditEvents implements StoreEvents {
   }
 
   private long newest() throws IOException {
-    return connection.nameNode().getCurrentEditLogTxid();
+    long newest = connection.nameNode().getCurrentEditLogTxid();
+    if (newest < 0) {
+      throw new UfsException(
+          UfsException.Kind.UNAVAILABLE,
+          "The NameNode of " + name() + " that responded is not the active one");
+    }
+    return newest;
   }
 
   private UfsException failed(IOException failure) {

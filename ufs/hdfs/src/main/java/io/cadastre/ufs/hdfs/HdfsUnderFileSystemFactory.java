@@ -41,14 +41,16 @@ public final class HdfsUnderFileSystemFactory implements UnderFileSystemFactory 
         connection);
   }
 
-  /** The edits that the name node tells super-users of. */
+  /** The edits that the name node reports to superusers. An observer cannot report them. */
   @Override
   public Optional<StoreEvents> openEvents(UfsLocation location, UfsSettings settings) {
-    return settings.flag(HdfsSettings.EVENTS)
-        ? Optional.of(
-            new EditEvents(
-                location, connection(location, settings), HdfsSettings.eventsInterval(settings)))
-        : Optional.empty();
+    if (!settings.flag(HdfsSettings.EVENTS)) {
+      return Optional.empty();
+    }
+    checkLocation(location);
+    HdfsConnection active =
+        new HdfsConnection(location, HdfsSettings.of(settings), ActiveNameNode::client);
+    return Optional.of(new EditEvents(location, active, HdfsSettings.eventsInterval(settings)));
   }
 
   @Override

@@ -3,7 +3,10 @@ package io.cadastre.ufs.hdfs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.ufs.spi.StoreDeadline;
+import io.cadastre.ufs.spi.StoreEvents;
 import io.cadastre.ufs.spi.StoreLookup;
+import io.cadastre.ufs.spi.UfsLocation;
+import io.cadastre.ufs.spi.UfsSettings;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import io.cadastre.ufs.spi.UnderFileSystems;
 import java.nio.file.Path;
@@ -40,6 +43,24 @@ class ObserverTest {
         cluster.getFileSystem(0).mkdirs(new org.apache.hadoop.fs.Path("/d"));
         assertThat(look(store, "d", cluster)).isInstanceOf(StoreLookup.Present.class);
       }
+      assertEventsArrive(cluster);
+    }
+  }
+
+  private void assertEventsArrive(MiniDFSCluster cluster) throws Exception {
+    Map<String, String> options = Map.of("hdfs.conf.dir", site.toString(), "hdfs.events", "true");
+    StoreDeadline deadline = StoreDeadline.after(Duration.ofSeconds(30));
+    try (StoreEvents events =
+        new HdfsUnderFileSystemFactory()
+            .openEvents(UfsLocation.parse("hdfs://watched/"), UfsSettings.of(options))
+            .orElseThrow()) {
+      events.check(deadline);
+      String position = events.next("", 10, deadline).position();
+      cluster.getFileSystem(0).mkdirs(new org.apache.hadoop.fs.Path("/e"));
+      assertThat(events.next(position, 10, deadline).changes())
+          .singleElement()
+          .asString()
+          .contains("/e");
     }
   }
 

@@ -36,6 +36,18 @@ public record ObjectStatus(
     return new ObjectStatus(other, size, etag, modified, storageClass, contentId);
   }
 
+  /** For a store whose times also change with tags. */
+  public ObjectStatus identifiedByEtag() {
+    return new ObjectStatus(key, size, etag, modified, storageClass, contentIdOf(size, etag));
+  }
+
+  /**
+   * An empty object gets no id, because a marker such as _SUCCESS is new each time it is written.
+   */
+  public static String contentIdOf(long size, String etag) {
+    return size == 0 ? "" : etag.replace("\"", "");
+  }
+
   /** The etag that a request may insist on; null if there is none. */
   public String condition() {
     return etag.isEmpty() ? null : etag;

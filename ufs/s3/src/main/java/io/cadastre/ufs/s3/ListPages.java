@@ -1,10 +1,13 @@
 package io.cadastre.ufs.s3;
 
+import io.cadastre.core.bucket.S3Product;
 import io.cadastre.ufs.objects.ListPage;
+import io.cadastre.ufs.objects.ObjectStatus;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import javax.xml.stream.XMLStreamException;
 import software.amazon.awssdk.core.exception.SdkClientException;
@@ -45,7 +48,13 @@ final class ListPages implements ExecutionInterceptor {
         || context.responseBody().isEmpty()) {
       return context.responseBody();
     }
-    taken.page = read(context.responseBody().get());
+    ListPage page = read(context.responseBody().get());
+    if (S3Product.isCeph(context.httpResponse()::firstMatchingHeader)) {
+      List<ObjectStatus> objects =
+          page.objects().stream().map(ObjectStatus::identifiedByEtag).toList();
+      page = new ListPage(objects, page.prefixes(), page.truncated(), page.nextToken());
+    }
+    taken.page = page;
     return Optional.of(new ByteArrayInputStream(NOTHING));
   }
 

@@ -300,7 +300,16 @@ public final class S3Bucket implements ObjectStore, AutoCloseable {
         response.lastModified(),
         Objects.toString(response.storageClassAsString(), ""),
         isSwift(response.sdkHttpResponse()),
-        response.sdkHttpResponse().firstMatchingHeader("x-goog-generation").orElse(""));
+        contentId(response));
+  }
+
+  private static String contentId(HeadObjectResponse response) {
+    SdkHttpResponse http = response.sdkHttpResponse();
+    return S3Product.isCeph(http::firstMatchingHeader)
+        ? ObjectStatus.contentIdOf(
+            Objects.requireNonNullElse(response.contentLength(), 0L),
+            Objects.toString(response.eTag(), ""))
+        : http.firstMatchingHeader("x-goog-generation").orElse("");
   }
 
   @Override

@@ -12,7 +12,9 @@ import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsAttributes;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
+import io.cadastre.ufs.spi.UfsListing;
 import io.cadastre.ufs.spi.UfsSettings;
+import io.cadastre.ufs.spi.UfsStatus;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.io.IOException;
 import java.net.URI;
@@ -302,6 +304,30 @@ class EndpointsTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "tx000000000000000000001-0065a4f1c2-1041-default, true",
+    "tx0123456789abcdef01234-0065a4f1c2, false"
+  })
+  void onlyOnCephTheEtagIdentifiesContents(String requestId, boolean isCeph) {
+    server.between(
+        (request, store) -> {
+          Answer answer = store.get();
+          Map<String, String> headers = new HashMap<>(answer.headers());
+          headers.put("x-amz-request-id", requestId);
+          return new Answer(answer.status(), headers, answer.body());
+        });
+    server.bucket.write("root/empty", "");
+    server.bucket.write("root/f", "x");
+    try (UnderFileSystem store = S3Server.open("root", S3Server.options(server.endpoint()));
+        UfsListing listing = store.list("", null, soon())) {
+      List<UfsStatus> listed = listing.next(soon()).entries();
+      assertThat(listed).map(file -> !file.contentId().isEmpty()).containsExactly(false, isCeph);
+      assertThat(((StoreLookup.Present) store.fileStatus("f", soon())).status().contentId())
+          .isEqualTo(listed.get(1).contentId());
+    }
+  }
+
   private static String profile(String key) {
     return "[p]\naws_access_key_id = " + key + "\naws_secret_access_key = secret\n";
   }
@@ -320,7 +346,8 @@ class EndpointsTest {
             UfsSettings.of(Map.of("s3.endpoint", "https://" + host + ":443")), "s3", "bucket");
 
     assertThat(options.aws()).isEqualTo(isS3);
-    assertThat(BucketIdentity.endpoint(options)).isEqualTo(isS3 ? "aws" : host + ":443");
+    assertThat(BucketIdentity.endpoint(options))
+        .isEqualTo(isS3 && !host.endsWith(".eu") ? "aws" : host + ":443");
   }
 
   /** Opening a store sends nothing, so these names are only parsed. */

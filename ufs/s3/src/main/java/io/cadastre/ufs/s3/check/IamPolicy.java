@@ -39,12 +39,8 @@ public final class IamPolicy {
     this.queue = queue;
     this.options = bucket.options();
     this.region = options.region().orElseGet(() -> HostRegion.of(options));
-    boolean isSovereign =
-        options.endpoint().filter(uri -> uri.getHost().endsWith(".amazonaws.eu")).isPresent();
     this.partition =
-        options.hasAwsEndpoint() || isSovereign
-            ? PartitionMetadata.of(Region.of(region)).id()
-            : "aws";
+        options.hasAwsEndpoint() ? PartitionMetadata.of(Region.of(region)).id() : "aws";
   }
 
   public String text(boolean writable) {

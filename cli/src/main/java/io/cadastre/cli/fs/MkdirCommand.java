@@ -20,7 +20,7 @@ final class MkdirCommand extends EachPathCommand {
   private boolean parents;
 
   @Option(
-      names = "--mode",
+      names = {"-m", "--mode"},
       paramLabel = "OCTAL",
       converter = Converters.Octal.class,
       description = "Permission bits, such as 750.")

@@ -48,8 +48,15 @@ public final class HealthCommand extends ClusterCommand {
             .toList();
     boolean healthy = silent.isEmpty() && unready.isEmpty() && quorum.getConflictsCount() == 0;
     Map<String, String> addresses = new LinkedHashMap<>();
+    // A master whose volume is frozen can be silent on its Raft port, and still say why.
+    List<String> responding =
+        asked.getMembersList().stream()
+            .filter(member -> !member.getVersion().isEmpty())
+            .map(QuorumMember::getNode)
+            .toList();
     quorum.getMembersList().stream()
-        .filter(member -> !silent.contains(member) && !member.getClientAddress().isEmpty())
+        .filter(member -> !silent.contains(member) || responding.contains(member.getNode()))
+        .filter(member -> !member.getClientAddress().isEmpty())
         .forEach(member -> addresses.put(member.getNode(), member.getClientAddress()));
     MasterWarnings warnings = MasterWarnings.of(client.admin(), addresses);
     if (json()) {

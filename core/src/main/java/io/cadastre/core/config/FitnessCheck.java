@@ -24,6 +24,8 @@ public enum FitnessCheck {
   PORTS,
   /** The root of each mount is readable, and is the one that was mounted. */
   STORE,
+  /** That read is quick. */
+  SLOW_STORE,
   /** The wall clock agrees with those of a majority. */
   CLOCK;
 

@@ -7,7 +7,9 @@ import io.cadastre.server.call.AuditLog;
 import io.cadastre.server.fitness.Fitness;
 import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.quorum.DiskWatch;
+import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Connects the fitness checks to the components that they check. */
 final class FitnessParts {
@@ -22,6 +24,7 @@ final class FitnessParts {
       MasterExecutors executors,
       AuditLog audit,
       MountedFileSystems stores,
+      Predicate<Duration> reachesLeader,
       TimeSource clock,
       Metrics metrics) {
     return new Fitness(
@@ -39,6 +42,7 @@ final class FitnessParts {
             new Fitness.Audit(audit.directory(), audit::isWaiting, audit::progress, audit::failure),
             stores,
             () -> !checkpoints.fetch().state().isEmpty(),
+            reachesLeader,
             clock),
         metrics);
   }

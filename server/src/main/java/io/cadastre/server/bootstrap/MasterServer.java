@@ -282,6 +282,7 @@ public final class MasterServer implements AutoCloseable {
         executors,
         audit,
         mounted,
+        timeout -> replica.link().responds(timeout),
         parts.clusterTime(),
         metrics);
   }

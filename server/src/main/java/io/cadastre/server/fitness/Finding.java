@@ -22,8 +22,21 @@ record Finding(
     return check == other.check && subject.equals(other.subject);
   }
 
+  boolean isOfMount() {
+    return check == FitnessCheck.STORE || check == FitnessCheck.SLOW_STORE;
+  }
+
   long spanNanos() {
     return lastNanos - sinceNanos;
+  }
+
+  /** This finding as if it had begun later, so that each waiting time grows by a factor. */
+  Finding stretched(double factor) {
+    return from(lastNanos - (long) (spanNanos() / factor));
+  }
+
+  Finding from(long nanos) {
+    return new Finding(check, subject, failing, nanos, lastNanos, cause);
   }
 
   /** How long both findings have held at the same time; negative if they have not. */

@@ -26,6 +26,7 @@ import io.cadastre.server.transaction.Leadership;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -37,6 +38,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -49,6 +51,9 @@ import java.util.stream.Collectors;
  */
 public final class Fitness implements FitnessLink, AutoCloseable {
   private static final long TICK_MILLIS = 125;
+
+  /** Bounds this master's status while a store with many mounts is down. */
+  private static final int MAX_PROBLEMS = 64;
 
   /**
    * @param timeout see {@link Rules}
@@ -86,6 +91,7 @@ public final class Fitness implements FitnessLink, AutoCloseable {
    * What is checked.
    *
    * @param isFetching whether this master is fetching a snapshot
+   * @param reachesLeader sends a request with a timeout over the connection that reads use
    * @param clock this host's clocks
    */
   public record Parts(
@@ -97,6 +103,7 @@ public final class Fitness implements FitnessLink, AutoCloseable {
       Audit audit,
       MountedFileSystems stores,
       BooleanSupplier isFetching,
+      Predicate<Duration> reachesLeader,
       TimeSource clock) {}
 
   private final Settings settings;
@@ -106,6 +113,7 @@ public final class Fitness implements FitnessLink, AutoCloseable {
   private final Reports reports;
   private final Clocks clocks;
   private final Pauses pauses = new Pauses(System.nanoTime());
+  private final CpuMeter cpu = new CpuMeter();
   private final Prober prober;
   private final Watchdog watchdog;
   private final Orders orders;
@@ -121,7 +129,7 @@ public final class Fitness implements FitnessLink, AutoCloseable {
     this.parts = parts;
     journal = parts.journal();
     String name = Membership.nameOf(journal.raftId());
-    context = new Watchdog.Context(journal.membership().voters(), false, false);
+    context = new Watchdog.Context(journal.membership().voters(), false, false, cpu.stretch());
     rules = new Rules(settings.timeout());
     reports = new Reports(journal.raftId(), rules);
     clocks =
@@ -181,6 +189,9 @@ public final class Fitness implements FitnessLink, AutoCloseable {
   private void pace() {
     Watchdog.Verdict verdict = watchdog.verdict();
     orders.follow(verdict);
+    if (cpu.take(verdict.mayLackCpu(), System.nanoTime())) {
+      pool.execute(() -> cpu.add(CpuMeter.sample()));
+    }
     List<Membership.Member> voters = journal.membership().voters();
     context =
         new Watchdog.Context(
@@ -188,11 +199,17 @@ public final class Fitness implements FitnessLink, AutoCloseable {
             journal.condition() == MemberCondition.HEALTHY
                 && !journal.isCatchingUp()
                 && !parts.isFetching().getAsBoolean(),
-            journal.isStoreBehind());
+            journal.isStoreBehind(),
+            cpu.stretch());
     List<Membership.Member> others =
         voters.stream().filter(voter -> !voter.raftId().equals(journal.raftId())).toList();
+    String leader = journal.leader();
     prober.startDue(
-        others, others.size() < voters.size(), parts.role().current() != null, verdict.others());
+        others,
+        others.size() < voters.size(),
+        parts.role().current() != null,
+        leader.equals(verdict.own().name()) ? "" : leader,
+        verdict.others());
   }
 
   /** The term in which Raft has this master as its leader, even if it cannot serve; or 0. */
@@ -220,21 +237,11 @@ public final class Fitness implements FitnessLink, AutoCloseable {
 
   @Override
   public Optional<FitnessReport> report() {
-    long now = System.nanoTime();
-    FitnessReport.Builder report =
-        Reports.encode(watchdog.verdict().own(), now)
+    return Optional.of(
+        Reports.encode(watchdog.verdict().own(), prober.ports().all(), System.nanoTime())
             .setWallMillis(wallMillis())
-            .setHttpEnabled(settings.httpEnabled());
-    prober
-        .ports()
-        .forEach(
-            (port, probe) ->
-                probe
-                    .finding(now)
-                    .ifPresent(
-                        one ->
-                            report.addResults(Reports.encode(one, now).setMember(port.raftId()))));
-    return Optional.of(report.build());
+            .setHttpEnabled(settings.httpEnabled())
+            .build());
   }
 
   @Override
@@ -256,22 +263,25 @@ public final class Fitness implements FitnessLink, AutoCloseable {
   /** Why this master is unfit to lead. */
   public List<FitnessProblem> problems() {
     return ownProblems().stream()
+        .sorted(Comparator.comparing(Finding::isOfMount))
+        .limit(MAX_PROBLEMS)
         .map(
             problem ->
                 FitnessProblem.newBuilder()
                     .setCheck(problem.check().toString())
-                    .setMount(problem.check() == FitnessCheck.STORE ? problem.subject() : "")
+                    .setMount(problem.isOfMount() ? problem.subject() : "")
                     .setText(ProblemText.what(problem) + ". " + ProblemText.remedy(problem))
                     .build())
         .toList();
   }
 
-  /** Whether a problem keeps this master from serving calls. */
+  /** Whether a problem keeps this master from serving calls as a follower. */
   public boolean isStuck() {
-    return ownProblems().stream().anyMatch(problem -> Rules.stopsMaster(problem.check()));
+    return prober.unreachableLeader().isPresent()
+        || ownProblems().stream().anyMatch(problem -> Rules.stopsMaster(problem.check()));
   }
 
-  /** Whether the other voter with this name has reported such a problem. */
+  /** Whether the other voter with this name has reported that its volume or threads hang. */
   public boolean isStuck(String name) {
     return watchdog.verdict().others().stream()
         .filter(other -> other.name().equals(name))
@@ -317,17 +327,13 @@ public final class Fitness implements FitnessLink, AutoCloseable {
 
   /** The conditions that need an operator's attention. */
   public List<HealthWarning> warnings() {
-    long now = System.nanoTime();
     List<HealthWarning> all =
         new ArrayList<>(FitnessWarnings.of(ownProblems(), watchdog.verdict().others()));
     prober
         .ports()
-        .forEach(
-            (port, probe) -> {
-              if (probe.finding(now).filter(rules::isProblem).isPresent()) {
-                all.add(FitnessWarnings.closedPort(port));
-              }
-            });
+        .closed(System.nanoTime())
+        .forEach(port -> all.add(FitnessWarnings.closedPort(port)));
+    prober.unreachableLeader().map(FitnessWarnings::unreachableLeader).ifPresent(all::add);
     if (isOn(FitnessCheck.CLOCK)) {
       FitnessWarnings.clock(clocks.offsets(settings.timeout().toNanos())).ifPresent(all::add);
     }

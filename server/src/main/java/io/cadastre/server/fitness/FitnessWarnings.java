@@ -6,11 +6,12 @@ import io.cadastre.journal.raft.Membership;
 import io.cadastre.server.quorum.HealthWarning;
 import io.cadastre.server.quorum.WarningCode;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Turns findings into health warnings. */
 final class FitnessWarnings {
@@ -22,16 +23,30 @@ final class FitnessWarnings {
 
   /** A nearly full disk has a warning of its own. */
   static List<HealthWarning> of(List<Finding> problems, List<Standing> others) {
-    return Stream.concat(
-            problems.stream()
-                .filter(problem -> problem.check() != FitnessCheck.STORE)
-                .filter(problem -> problem.check() != FitnessCheck.DISK_SPACE)
-                .map(problem -> WarningCode.MASTER_UNFIT.warning(text(problem, others))),
-            problems.stream()
-                .filter(problem -> problem.check() == FitnessCheck.STORE)
-                .limit(MAX_STORES)
-                .map(problem -> WarningCode.STORE_UNUSABLE.warning(text(problem, others))))
-        .toList();
+    List<HealthWarning> warnings = new ArrayList<>();
+    problems.stream()
+        .filter(problem -> !problem.isOfMount() && problem.check() != FitnessCheck.DISK_SPACE)
+        .forEach(problem -> warnings.add(WarningCode.MASTER_UNFIT.warning(text(problem, others))));
+    // The mounts that fail on the fewest voters come first, so that a lost filer does not hide
+    // them.
+    List<Finding> mounts =
+        problems.stream()
+            .filter(Finding::isOfMount)
+            .sorted(
+                Comparator.comparingLong(
+                    problem -> others.stream().filter(one -> one.shares(problem)).count()))
+            .toList();
+    mounts.stream()
+        .limit(MAX_STORES)
+        .forEach(one -> warnings.add(WarningCode.STORE_UNUSABLE.warning(text(one, others))));
+    if (mounts.size() > MAX_STORES) {
+      warnings.add(
+          WarningCode.STORE_UNUSABLE.warning(
+              "This master has a problem with "
+                  + (mounts.size() - MAX_STORES)
+                  + " more of its mounts. Its log names them"));
+    }
+    return warnings;
   }
 
   private static String text(Finding problem, List<Standing> others) {
@@ -53,6 +68,13 @@ final class FitnessWarnings {
             + " port "
             + port.address()
             + ". Check the firewall");
+  }
+
+  static HealthWarning unreachableLeader(String leader) {
+    return WarningCode.MEMBER_UNREACHABLE.warning(
+        "This master gets no response from the client port of the leader, "
+            + leader
+            + ", so it cannot serve linearizable reads or forward calls. Check the firewall");
   }
 
   static Optional<HealthWarning> clock(Map<String, Long> offsets) {

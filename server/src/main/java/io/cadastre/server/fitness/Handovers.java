@@ -2,11 +2,13 @@ package io.cadastre.server.fitness;
 
 import io.cadastre.core.config.FitnessCheck;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Decides when this leader gives up leadership, and to which voter. It only computes, on the
@@ -55,38 +57,42 @@ final class Handovers {
     if (order != null && order.term() != term) {
       order = null;
     }
-    if (term == 0 || (order != null && order.renounced()) || !canElect(own, others, voters)) {
+    if (term == 0 || (order != null && order.renounced()) || own.failures().isEmpty()) {
       return Optional.empty();
     }
-    List<Choice> choices =
-        rules.problems(own).stream()
-            .flatMap(problem -> others.stream().map(other -> new Choice(other, problem)))
-            .filter(choice -> isClearlyFitter(choice.successor(), own, choice.problem()))
-            .sorted(preference())
-            .toList();
+    List<Choice> choices = choices(own, others, voters);
     if (mustRenounce(now, choices)) {
       order = new Order(term, order.successor(), order.problem(), order.startNanos(), true);
       return Optional.of(order);
     }
     return choices.stream()
         .filter(choice -> isDue(now, choice.problem()))
-        .findFirst()
+        .min(preference())
         .map(choice -> start(now, term, choice));
   }
 
   /** A leader that cannot write still serves reads, so it stays if no election can succeed. */
-  private static boolean canElect(Standing own, List<Standing> others, int voters) {
-    return others.stream().filter(Rules::canVote).count() + (Rules.canVote(own) ? 1 : 0)
-        > voters / 2;
+  private List<Choice> choices(Standing own, List<Standing> others, int voters) {
+    List<Finding> problems = rules.problems(own);
+    List<Choice> choices = new ArrayList<>();
+    for (Standing other : others) {
+      if (other.canLead() && !problems.isEmpty()) {
+        problems.stream()
+            .filter(clearlyFitterFor(other, own))
+            .filter(problem -> rules.canWin(other, own, others, problem, voters))
+            .forEach(problem -> choices.add(new Choice(other, problem)));
+      }
+    }
+    return choices;
   }
 
   /** A voter without reports gets its chance only if this leader cannot write anyway. */
-  private boolean isClearlyFitter(Standing other, Standing own, Finding problem) {
-    return other.canLead()
-        && (other.measured()
-            ? rules.disproves(other, problem) && Rules.isFitter(other, own, problem)
-            : Rules.severity(problem.check()) != Rules.Severity.DEGRADED
-                && problem.spanNanos() >= 2 * rules.waitNanos(problem.check()));
+  private Predicate<Finding> clearlyFitterFor(Standing other, Standing own) {
+    return other.measured()
+        ? Rules.fitterFor(other, own).and(problem -> rules.disproves(other, problem))
+        : problem ->
+            Rules.severity(problem.check()).compareTo(Rules.Severity.NO_WRITES) >= 0
+                && problem.spanNanos() >= 2 * rules.waitNanos(problem.check());
   }
 
   private Comparator<Choice> preference() {

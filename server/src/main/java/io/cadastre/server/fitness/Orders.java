@@ -4,7 +4,9 @@ import com.codahale.metrics.Counter;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.journal.raft.JournalMember;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,7 +47,8 @@ final class Orders {
   }
 
   private static List<Finding> without(List<Finding> all, List<Finding> known) {
-    return all.stream().filter(one -> known.stream().noneMatch(one::isAbout)).toList();
+    Set<String> names = known.stream().map(Orders::name).collect(Collectors.toSet());
+    return all.stream().filter(one -> !names.contains(name(one))).toList();
   }
 
   private static void log(List<Finding> begun, List<Finding> ended) {

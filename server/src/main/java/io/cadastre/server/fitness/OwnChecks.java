@@ -10,6 +10,7 @@ import io.cadastre.server.transaction.Leadership;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -20,6 +21,9 @@ import java.util.function.BiFunction;
 final class OwnChecks implements AutoCloseable {
   /** One caller then gets fewer than two writes a second. */
   private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /** Slow writes that take this long together have stalled the volume for a quarter of the time. */
+  private static final long STALLED_NANOS = TimeUnit.MILLISECONDS.toNanos(1_250);
 
   /** A volume between the two limits is not slow, but neither is it clearly better. */
   private static final long FAST_NANOS = SLOW_NANOS / 4;
@@ -49,7 +53,7 @@ final class OwnChecks implements AutoCloseable {
 
   List<Probe> probes(Rules rules, Pauses pauses, Probe.Attempt clock) {
     BiFunction<FitnessCheck, Probe.Attempt, Probe> probe =
-        (check, attempt) -> new Probe(check, "", rules.waitNanos(check), pauses, attempt);
+        (check, attempt) -> new Probe(check, "", rules, pauses, attempt);
     Probe volume = probe.apply(FitnessCheck.VOLUME, this::volume);
     return List.of(
         volume,
@@ -78,13 +82,20 @@ final class OwnChecks implements AutoCloseable {
     return Outcome.PASSED;
   }
 
-  /** A median would miss a volume that is throttled in bursts. */
+  /** A mean or a median would miss a volume that stalls in bursts, and is fast in between. */
   static Outcome speed(Probe volume) {
-    long mean = volume.meanNanos().orElse(FAST_NANOS);
-    if (mean >= SLOW_NANOS) {
-      return Outcome.failed(TimeUnit.NANOSECONDS.toMillis(mean) + " ms for a write");
+    List<Long> durations = volume.durations();
+    long total = 0;
+    long stalled = 0;
+    for (long nanos : durations) {
+      total += nanos;
+      stalled += nanos >= SLOW_NANOS ? nanos : 0;
     }
-    return mean < FAST_NANOS ? Outcome.PASSED : Outcome.UNKNOWN;
+    if (stalled >= STALLED_NANOS) {
+      long longest = TimeUnit.NANOSECONDS.toMillis(Collections.max(durations));
+      return Outcome.failed("up to " + longest + " ms for a write");
+    }
+    return stalled == 0 && total < durations.size() * FAST_NANOS ? Outcome.PASSED : Outcome.UNKNOWN;
   }
 
   /** The voters' disks fill together, so one that is just above the minimum is no better. */

@@ -47,20 +47,16 @@ final class PortProbes {
     this.reports = reports;
   }
 
-  /** Follows the voters that send reports. A voter that is down gets no verdict on its ports. */
+  /** Also follows a silent voter, because it can lead although it accepts no connection. */
   void follow(List<Membership.Member> voters, long now) {
     Set<Port> ports = new HashSet<>();
     for (Membership.Member voter : voters) {
-      reports
-          .of(voter.raftId(), now)
-          .filter(report -> report.standing().measured() && voter.clientAddress().isPresent())
-          .ifPresent(
-              report -> {
-                ports.add(new Port(voter.raftId(), CLIENT, voter.place().rpc()));
-                if (report.httpEnabled()) {
-                  ports.add(new Port(voter.raftId(), HTTP, voter.place().http()));
-                }
-              });
+      if (voter.clientAddress().isPresent()) {
+        ports.add(new Port(voter.raftId(), CLIENT, voter.place().rpc()));
+        if (reports.of(voter.raftId(), now).filter(Reports.Report::httpEnabled).isPresent()) {
+          ports.add(new Port(voter.raftId(), HTTP, voter.place().http()));
+        }
+      }
     }
     probes.keySet().retainAll(ports);
     ports.forEach(port -> probes.computeIfAbsent(port, this::probe));
@@ -70,9 +66,24 @@ final class PortProbes {
     return probes;
   }
 
+  /** The ports that this master cannot reach, although their voters send reports. */
+  List<Port> closed(long now) {
+    return probes.entrySet().stream()
+        .filter(
+            entry ->
+                reports
+                    .of(entry.getKey().raftId(), now)
+                    .filter(report -> report.standing().measured())
+                    .flatMap(report -> entry.getValue().finding(now).map(report::duringContact))
+                    .filter(rules::isProblem)
+                    .isPresent())
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
   private Probe probe(Port port) {
     long wait = rules.waitNanos(FitnessCheck.PORTS);
-    return new Probe(FitnessCheck.PORTS, port.kind(), wait, pauses, () -> attempt(port, wait));
+    return new Probe(FitnessCheck.PORTS, port.kind(), rules, pauses, () -> attempt(port, wait));
   }
 
   private Outcome attempt(Port port, long waitNanos) throws IOException {

@@ -40,23 +40,29 @@ final class Probe {
    * @param finding null if there is none
    * @param startNanos of the running attempt, or else of the last one
    * @param durations of the latest attempts
+   * @param error null if no attempt has returned a failure
    */
-  private record State(Finding finding, boolean running, long startNanos, List<Long> durations) {}
+  private record State(
+      Finding finding, boolean running, long startNanos, List<Long> durations, LastError error) {}
+
+  /**
+   * @param relapse whether the check has passed shortly before, after an earlier error
+   */
+  private record LastError(long nanos, boolean relapse) {}
 
   private final FitnessCheck check;
   private final String subject;
   private final long hangNanos;
+  private final long relapseNanos;
   private final Pauses pauses;
   private final Attempt attempt;
-  private volatile State state = new State(null, false, 0, List.of());
+  private volatile State state = new State(null, false, 0, List.of(), null);
 
-  /**
-   * @param hangNanos after this time, a running attempt is a failure
-   */
-  Probe(FitnessCheck check, String subject, long hangNanos, Pauses pauses, Attempt attempt) {
+  Probe(FitnessCheck check, String subject, Rules rules, Pauses pauses, Attempt attempt) {
     this.check = check;
     this.subject = subject;
-    this.hangNanos = hangNanos;
+    this.hangNanos = rules.hangNanos(check);
+    this.relapseNanos = rules.relapseNanos(check);
     this.pauses = pauses;
     this.attempt = attempt;
   }
@@ -65,8 +71,8 @@ final class Probe {
     return check;
   }
 
-  boolean isAbout(Finding finding) {
-    return check == finding.check() && subject.equals(finding.subject());
+  String subject() {
+    return subject;
   }
 
   Attempt attempt() {
@@ -81,11 +87,23 @@ final class Probe {
 
   void begin(long now) {
     State known = state;
-    state = new State(known.finding(), true, now, known.durations());
+    state = new State(known.finding(), true, now, known.durations(), known.error());
   }
 
   void end(Outcome outcome, long now) {
+    end(state, outcome, now);
+  }
+
+  /** Adds an attempt that was part of another probe's, and has ended. */
+  void add(Outcome outcome, long startNanos, long now) {
     State known = state;
+    end(
+        new State(known.finding(), false, startNanos, known.durations(), known.error()),
+        outcome,
+        now);
+  }
+
+  private void end(State known, Outcome outcome, long now) {
     long start = pauses.awakeSince(known.startNanos(), now);
     List<Long> durations = new ArrayList<>(known.durations());
     durations.add(now - start);
@@ -93,15 +111,20 @@ final class Probe {
       durations.remove(0);
     }
     Finding before = finding(known, now);
+    LastError error = known.error();
+    boolean erredLately = error != null && now - error.nanos() < relapseNanos;
+    boolean failed = before != null && before.failing();
     Finding after;
-    if (!outcome.known()) {
-      after = null;
-    } else if (!outcome.failure().isEmpty()) {
+    if (!outcome.failure().isEmpty()) {
       after = failure(before, start, now, outcome.failure());
+      error = new LastError(now, erredLately && (error.relapse() || !failed));
+    } else if (erredLately && error.relapse()) {
+      // The fault comes and goes. Its period ends with the last error, so a pass adds nothing.
+      after = known.finding();
     } else {
-      after = pass(before, start, now, Collections.max(durations));
+      after = outcome.known() ? pass(before, start, now, Collections.max(durations)) : null;
     }
-    state = new State(after, false, known.startNanos(), List.copyOf(durations));
+    state = new State(after, false, known.startNanos(), durations, error);
   }
 
   private Finding failure(Finding before, long start, long now, String cause) {
@@ -142,11 +165,9 @@ final class Probe {
     return new Finding(check, subject, false, sinceNanos, lastNanos, "");
   }
 
-  /** The mean duration of the latest attempts; empty until there are enough. */
-  Optional<Long> meanNanos() {
+  /** The durations of the latest attempts; empty until there are enough. */
+  List<Long> durations() {
     List<Long> durations = state.durations();
-    return durations.size() < SAMPLES
-        ? Optional.empty()
-        : Optional.of(durations.stream().mapToLong(Long::longValue).sum() / SAMPLES);
+    return durations.size() < SAMPLES ? List.of() : Collections.unmodifiableList(durations);
   }
 }

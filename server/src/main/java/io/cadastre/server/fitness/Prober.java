@@ -6,10 +6,11 @@ import io.cadastre.core.thread.Threads;
 import io.cadastre.journal.raft.Membership;
 import io.cadastre.server.fitness.Probe.Outcome;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +31,7 @@ final class Prober implements AutoCloseable {
   private final List<Probe> own;
   private final PortProbes ports;
   private final StoreProbes stores;
+  private final LeaderProbe leaderProbe;
   private volatile List<MountPoint> mounts = List.of();
   private List<MountPoint> followed = List.of();
   private boolean voted;
@@ -51,6 +53,14 @@ final class Prober implements AutoCloseable {
             .toList();
     this.ports = new PortProbes(rules, pauses, reports);
     this.stores = new StoreProbes(parts.stores(), parts.journal(), rules, pauses);
+    this.leaderProbe =
+        new LeaderProbe(
+            rules,
+            pauses,
+            () ->
+                parts.reachesLeader().test(Duration.ofNanos(rules.cutOffNanos()))
+                    ? Outcome.PASSED
+                    : Outcome.failed("no response"));
   }
 
   void follow(List<MountPoint> current) {
@@ -62,9 +72,14 @@ final class Prober implements AutoCloseable {
   /**
    * @param voters the other voters
    * @param votes false on a reader, which never leads and so needs no store
+   * @param leader the name of the other master that leads; empty if there is none
    */
   void startDue(
-      List<Membership.Member> voters, boolean votes, boolean leads, List<Standing> others) {
+      List<Membership.Member> voters,
+      boolean votes,
+      boolean leads,
+      String leader,
+      List<Standing> others) {
     long now = System.nanoTime();
     List<MountPoint> current = mounts;
     if (current != followed || votes != voted) {
@@ -72,11 +87,13 @@ final class Prober implements AutoCloseable {
       voted = votes;
       stores.follow(votes ? current : List.of(), leads, now);
     }
-    ports.follow(votes && !disabled.contains(FitnessCheck.PORTS) ? voters : List.of(), now);
+    boolean checksPorts = !disabled.contains(FitnessCheck.PORTS);
+    ports.follow(votes && checksPorts ? voters : List.of(), now);
     List<Probe> periodic = new ArrayList<>(own);
     periodic.addAll(ports.all().values());
+    leaderProbe.follow(checksPorts ? leader : "").ifPresent(periodic::add);
     periodic.stream().filter(probe -> probe.isIdleFor(PERIOD_NANOS, now)).forEach(this::start);
-    stores.due(others, leads, now).forEach(this::start);
+    StoreSchedules.due(stores.schedules(), others, leads, now).forEach(this::start);
   }
 
   private void start(Probe probe) {
@@ -103,13 +120,19 @@ final class Prober implements AutoCloseable {
   List<Finding> findings(List<Standing> others, long now) {
     List<Finding> all = new ArrayList<>();
     own.forEach(probe -> probe.finding(now).ifPresent(all::add));
-    all.addAll(stores.findings(others, now));
+    all.addAll(StoreSchedules.findings(stores.schedules(), others, now));
+    all.removeIf(finding -> disabled.contains(finding.check()));
     return all;
   }
 
+  /** See {@link LeaderProbe#unreachable}. */
+  Optional<String> unreachableLeader() {
+    return leaderProbe.unreachable(System.nanoTime());
+  }
+
   /** The probes of the other voters' ports. */
-  Map<PortProbes.Port, Probe> ports() {
-    return ports.all();
+  PortProbes ports() {
+    return ports;
   }
 
   /** Does not wait for a volume that hangs. */

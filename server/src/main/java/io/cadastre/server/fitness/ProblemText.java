@@ -26,6 +26,7 @@ final class ProblemText {
       case AUDIT -> "it cannot write its audit log";
       case PORTS -> "no other voter reaches its " + problem.subject() + " port";
       case STORE -> "it cannot read the store of " + problem.subject();
+      case SLOW_STORE -> "the store of " + problem.subject() + " responds slowly to it";
       case CLOCK -> "its clock differs from that of the majority";
     };
   }
@@ -41,7 +42,8 @@ final class ProblemText {
       case DESCRIPTORS -> "Raise its limit of open files, and restart it";
       case AUDIT -> "Check the volume of its logs";
       case PORTS -> "Check the firewall";
-      case STORE -> "Run `cadastre fs check-mount " + ShellWords.quote(problem.subject()) + "`";
+      case STORE, SLOW_STORE ->
+          "Run `cadastre fs check-mount " + ShellWords.quote(problem.subject()) + "`";
       case CLOCK -> "Correct the clock of its host";
     };
   }

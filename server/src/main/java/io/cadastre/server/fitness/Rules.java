@@ -3,6 +3,8 @@ package io.cadastre.server.fitness;
 import io.cadastre.core.config.FitnessCheck;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Decides when a failing check is a problem, and which of two masters is fitter. Pure.
@@ -22,6 +24,7 @@ record Rules(Duration timeout) {
 
   /** How much a failure would hurt on the leader, from the least to the most. */
   enum Severity {
+    SLOW_MOUNT,
     DEGRADED,
     NO_WRITES,
     OUTAGE
@@ -32,6 +35,7 @@ record Rules(Duration timeout) {
       case VOLUME, APPLIER, WORKERS, COMMITS, DESCRIPTORS, PORTS -> Severity.OUTAGE;
       case DISK_SPACE -> Severity.NO_WRITES;
       case SLOW_VOLUME, AUDIT, STORE, CLOCK -> Severity.DEGRADED;
+      case SLOW_STORE -> Severity.SLOW_MOUNT;
     };
   }
 
@@ -49,9 +53,42 @@ record Rules(Duration timeout) {
   /** How long a check must fail before that is a problem. */
   long waitNanos(FitnessCheck check) {
     return switch (check) {
-      case APPLIER, COMMITS, SLOW_VOLUME, STORE -> LONG_WAIT * timeout.toNanos();
+      case APPLIER, COMMITS, SLOW_VOLUME, STORE, SLOW_STORE -> LONG_WAIT * timeout.toNanos();
       default -> timeout.toNanos();
     };
+  }
+
+  /** After this time, a running attempt is a failure. Opening a store can load a plug-in first. */
+  long hangNanos(FitnessCheck check) {
+    return (check == FitnessCheck.STORE ? LONG_WAIT : 1) * waitNanos(check);
+  }
+
+  /**
+   * A check that fails again within this time keeps failing until it has passed for as long. The
+   * exceptions already judge several attempts together, or have too few attempts.
+   */
+  long relapseNanos(FitnessCheck check) {
+    return switch (check) {
+      case SLOW_VOLUME, STORE, SLOW_STORE -> 0;
+      default -> 2 * timeout.toNanos();
+    };
+  }
+
+  /** How long a follower may fail to reach the leader and stay ready. A handover comes first. */
+  long cutOffNanos() {
+    return LONG_WAIT * timeout.toNanos();
+  }
+
+  /** Whether a lack of CPU could explain this finding. */
+  boolean mayLackCpu(Finding finding) {
+    return finding.failing()
+        && switch (finding.check()) {
+          case APPLIER, WORKERS -> true;
+          // These can last for days, and measuring the CPU has a cost.
+          case COMMITS, AUDIT, PORTS, STORE, SLOW_STORE ->
+              finding.spanNanos() < CpuMeter.MAX_STRETCH * waitNanos(finding.check());
+          default -> false;
+        };
   }
 
   /** How long another master must have passed a check while this one failed it. */
@@ -64,7 +101,7 @@ record Rules(Duration timeout) {
   }
 
   List<Finding> problems(Standing master) {
-    return master.findings().stream().filter(this::isProblem).toList();
+    return master.failures().stream().filter(this::isProblem).toList();
   }
 
   /**
@@ -78,16 +115,22 @@ record Rules(Duration timeout) {
         .isPresent();
   }
 
-  /** Whether the other master lacks a failure of this one, and has no further one as severe. */
-  static boolean isFitter(Standing other, Standing own, Finding failure) {
-    Severity severity = severity(failure.check());
-    return !other.shares(failure)
-        && other.failures().stream()
-            .allMatch(its -> own.shares(its) || severity(its.check()).compareTo(severity) < 0);
+  /**
+   * Tests for which of this master's failures the other one is fitter: it lacks that failure, and
+   * has no further one as severe.
+   */
+  static Predicate<Finding> fitterFor(Standing other, Standing own) {
+    int worst =
+        other.failures().stream()
+            .filter(its -> !own.shares(its))
+            .mapToInt(its -> severity(its.check()).ordinal())
+            .max()
+            .orElse(-1);
+    return failure -> severity(failure.check()).ordinal() > worst && !other.shares(failure);
   }
 
   static boolean isFitter(Standing other, Standing own) {
-    return own.failures().stream().anyMatch(failure -> isFitter(other, own, failure));
+    return !own.failures().isEmpty() && own.failures().stream().anyMatch(fitterFor(other, own));
   }
 
   /** The problems that only the other master has; empty if it is the fitter one despite them. */
@@ -100,6 +143,33 @@ record Rules(Duration timeout) {
   /** A vote must be written to a file. */
   static boolean canVote(Standing master) {
     return !master.fails(FitnessCheck.VOLUME) && !master.fails(FitnessCheck.DESCRIPTORS);
+  }
+
+  /**
+   * Whether the successor would win an election. The voters that it reaches count, and not those
+   * that this master reaches. Each must have written well after the problem began, because volumes
+   * that freeze together are not noticed together.
+   *
+   * @param others the voters that respond to this master, whose reports are the more recent ones
+   */
+  boolean canWin(
+      Standing successor, Standing own, List<Standing> others, Finding problem, int voters) {
+    long earliest = problem.sinceNanos() + proofNanos(FitnessCheck.VOLUME);
+    // A voter without reports is assumed to reach what this master reaches.
+    Map<String, Long> reached = (successor.electors().isEmpty() ? own : successor).electors();
+    int votes = 0;
+    for (Map.Entry<String, Long> elector : reached.entrySet()) {
+      String name = elector.getKey();
+      boolean heard =
+          name.equals(own.name()) || others.stream().anyMatch(one -> one.name().equals(name));
+      Long wrote = heard ? own.electors().get(name) : elector.getValue();
+      if (wrote != null && wrote - earliest >= 0) {
+        votes++;
+      } else if (name.equals(successor.name())) {
+        return false;
+      }
+    }
+    return votes > voters / 2;
   }
 
   /**

@@ -14,8 +14,8 @@ import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,22 +29,15 @@ import java.util.stream.Collectors;
  * findings, without a lock.
  */
 final class StoreProbes {
-  /** Spreads the first probes of a master with many mounts. */
-  private static final int MAX_STARTS = 4;
-
-  /** Bounds the reports and their comparison while a store with many mounts is down. */
-  private static final int MAX_FINDINGS = 64;
-
   /** Looking up any name needs the right to enter the root, which its identity does not. */
   private static final String ANY_NAME = ".cadastre-probe";
-
-  private record Watched(MountPoint mount, StoreSchedule schedule) {}
 
   private final MountedFileSystems stores;
   private final Journal journal;
   private final Rules rules;
   private final Pauses pauses;
-  private final Map<Long, Watched> byMountId = new ConcurrentHashMap<>();
+  private final Map<Long, MountPoint> followed = new HashMap<>();
+  private final Map<Long, StoreSchedule> byMountId = new ConcurrentHashMap<>();
 
   StoreProbes(MountedFileSystems stores, Journal journal, Rules rules, Pauses pauses) {
     this.stores = stores;
@@ -61,77 +54,67 @@ final class StoreProbes {
   void follow(List<MountPoint> mounts, boolean leads, long now) {
     List<MountPoint> active = mounts.stream().filter(mount -> !mount.inactive()).toList();
     Set<Long> ids = active.stream().map(MountPoint::mountId).collect(Collectors.toSet());
+    followed.keySet().retainAll(ids);
     byMountId.keySet().retainAll(ids);
     for (MountPoint mount : active) {
-      Watched known = byMountId.get(mount.mountId());
-      if (known == null || !MountedFileSystems.isSameStore(known.mount(), mount)) {
-        // Opening a store can load a plug-in first, which takes seconds.
-        long hang = 3 * rules.waitNanos(FitnessCheck.STORE);
+      MountPoint known = followed.get(mount.mountId());
+      if (known == null || !MountedFileSystems.isSameStore(known, mount)) {
         Probe probe =
             new Probe(
-                FitnessCheck.STORE, mount.path().toString(), hang, pauses, () -> attempt(mount));
+                FitnessCheck.STORE, mount.path().toString(), rules, pauses, () -> attempt(mount));
+        followed.put(mount.mountId(), mount);
         byMountId.put(
-            mount.mountId(), new Watched(mount, new StoreSchedule(probe, rules, leads, now)));
+            mount.mountId(),
+            new StoreSchedule(probe, () -> stores.failures(mount), rules, pauses, leads, now));
       }
     }
   }
 
-  /** The probes that the caller must start now. */
-  List<Probe> due(List<Standing> others, boolean leads, long now) {
-    List<Probe> due = new ArrayList<>();
-    for (Watched watched : byMountId.values()) {
-      if (due.size() < MAX_STARTS
-          && watched.schedule().take(stores.failures(watched.mount()), others, leads, now)) {
-        due.add(watched.schedule().probe());
-      }
-    }
-    return due;
-  }
-
-  /**
-   * The failing mounts, and the passing ones that fail on another voter. They are sorted by path,
-   * so that all masters cut a long list at the same mount.
-   */
-  List<Finding> findings(List<Standing> others, long now) {
-    return byMountId.values().stream()
-        .flatMap(watched -> watched.schedule().finding(now).stream())
-        .filter(one -> one.failing() || others.stream().anyMatch(other -> other.shares(one)))
-        .sorted(Comparator.comparing(Finding::subject))
-        .limit(MAX_FINDINGS)
-        .toList();
+  Collection<StoreSchedule> schedules() {
+    return byMountId.values();
   }
 
   /** The cause of a failure begins with its error code. */
   private Outcome attempt(MountPoint mount) {
+    StoreSchedule schedule = byMountId.get(mount.mountId());
     try (AppliedView view = journal.view()) {
       // Opening the store with outdated settings would close the one that calls are using.
       Optional<MountPoint> current = view.mounts().byId(mount.mountId());
-      if (current.isEmpty()
+      if (schedule == null
+          || current.isEmpty()
           || current.get().inactive()
           || !MountedFileSystems.isSameStore(current.get(), mount)) {
         return Outcome.UNKNOWN;
       }
     }
+    boolean passed = false;
+    long start = System.nanoTime();
     try {
       UnderFileSystem store = stores.of(mount).unguarded();
+      start = System.nanoTime();
       read(
           store,
           mount,
           StoreDeadline.after(Duration.ofNanos(rules.waitNanos(FitnessCheck.STORE)))
               .withCause(RequestCause.PROBE)
-              .withRetries(!isKnownToFail(mount)));
+              .withRetries(!isKnownToFail(schedule)));
+      passed = true;
       return Outcome.PASSED;
     } catch (UfsException e) {
       return Outcome.failed(e.errorCode() + ": " + e.getMessage());
     } catch (MetadataException e) {
       return Outcome.failed(e.code() + ": " + e.getMessage());
+    } finally {
+      long now = System.nanoTime();
+      schedule.timed(passed, now - pauses.awakeSince(start, now), now);
     }
   }
 
   /** Retries keep a busy store from becoming a problem. Once it is one, they only cost requests. */
-  private boolean isKnownToFail(MountPoint mount) {
-    return Optional.ofNullable(byMountId.get(mount.mountId()))
-        .flatMap(watched -> watched.schedule().probe().finding(System.nanoTime()))
+  private boolean isKnownToFail(StoreSchedule schedule) {
+    return schedule
+        .probe()
+        .finding(System.nanoTime())
         .filter(one -> one.failing() && one.spanNanos() >= rules.waitNanos(FitnessCheck.STORE))
         .isPresent();
   }

@@ -1,9 +1,11 @@
 package io.cadastre.server.fitness;
 
 import io.cadastre.core.config.FitnessCheck;
+import io.cadastre.server.fitness.Probe.Outcome;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * Decides when this master probes one mount. Requests cost money, so it earns one probe a minute,
@@ -11,6 +13,8 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>A handover takes three probes. The leader fails one, another voter passes one, and the leader
  * fails again. That order rules out a short outage of the store itself.
+ *
+ * <p>Each request gives two findings: whether the store has responded, and whether it was quick.
  */
 final class StoreSchedule {
   private static final long COST_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -21,6 +25,9 @@ final class StoreSchedule {
   private static final int KEPT_FOR_FAILURES = 2;
 
   private final Probe probe;
+  private final Probe speed;
+  private final LongSupplier failures;
+  private final long slowNanos;
   private final long waitNanos;
   private final long proofNanos;
   private long paidUntilNanos;
@@ -28,10 +35,16 @@ final class StoreSchedule {
   private long startNanos;
 
   /**
+   * @param probe of the check {@code store}; its attempt calls {@link #timed}
+   * @param failures the number of the mount's requests that have failed on this master
    * @param checked whether the mount is known to work now, so that the first probe can wait
    */
-  StoreSchedule(Probe probe, Rules rules, boolean checked, long now) {
+  StoreSchedule(
+      Probe probe, LongSupplier failures, Rules rules, Pauses pauses, boolean checked, long now) {
     this.probe = probe;
+    this.speed = new Probe(FitnessCheck.SLOW_STORE, probe.subject(), rules, pauses, null);
+    this.failures = failures;
+    this.slowNanos = rules.timeout().toNanos();
     this.waitNanos = rules.waitNanos(FitnessCheck.STORE);
     this.proofNanos = rules.proofNanos(FitnessCheck.STORE);
     this.paidUntilNanos = now;
@@ -43,16 +56,26 @@ final class StoreSchedule {
   }
 
   /**
-   * Returns whether a probe is due, and if so pays for it.
+   * Notes how long the probe's request took. A store between slow and quick proves nothing.
    *
-   * @param failures the number of the mount's requests that have failed on this master
+   * @param passed whether it has succeeded
    */
-  boolean take(long failures, List<Standing> others, boolean leads, long now) {
-    if (!probe.isIdleFor(0, now) || saved(now) < 1 || !isDue(failures, others, leads, now)) {
+  void timed(boolean passed, long requestNanos, long now) {
+    Outcome outcome = passed && requestNanos < slowNanos / 4 ? Outcome.PASSED : Outcome.UNKNOWN;
+    if (passed && requestNanos >= slowNanos) {
+      outcome = Outcome.failed(TimeUnit.NANOSECONDS.toMillis(requestNanos) + " ms for a request");
+    }
+    speed.add(outcome, now - requestNanos, now);
+  }
+
+  /** Returns whether a probe is due, and if so pays for it. */
+  boolean take(List<Standing> others, boolean leads, long now) {
+    long failed = failures.getAsLong();
+    if (!probe.isIdleFor(0, now) || saved(now) < 1 || !isDue(failed, others, leads, now)) {
       return false;
     }
     paidUntilNanos = (paidUntilNanos - now > 0 ? paidUntilNanos : now) + COST_NANOS;
-    seenFailures = failures;
+    seenFailures = failed;
     startNanos = now;
     return true;
   }
@@ -61,35 +84,52 @@ final class StoreSchedule {
     return (MAX_SAVED * COST_NANOS - Math.max(0, paidUntilNanos - now)) / COST_NANOS;
   }
 
-  private boolean isDue(long failures, List<Standing> others, boolean leads, long now) {
-    Optional<Finding> failure = probe.finding(now).filter(Finding::failing);
+  private boolean isDue(long failed, List<Standing> others, boolean leads, long now) {
+    Optional<Finding> failure = failure(probe, now).or(() -> failure(speed, now));
     if (failure.isPresent()) {
       boolean undecided =
           failure.get().spanNanos() < waitNanos
               || (leads && others.stream().anyMatch(one -> one.pass(failure.get()).isPresent()));
-      return now - startNanos >= (undecided ? waitNanos : COST_NANOS);
-    }
-    return now - startNanos >= ROUTINE_NANOS
-        || (failures != seenFailures
-            && saved(now) > KEPT_FOR_FAILURES
-            && probe.isIdleFor(waitNanos, now))
-        || others.stream().anyMatch(other -> awaitsProof(other, now));
-  }
-
-  /** Whether the mount fails on another voter, and this master has not tried it since. */
-  private boolean awaitsProof(Standing other, long now) {
-    // The times of another master are uncertain by a round trip.
-    long slack = proofNanos / 6;
-    for (Finding its : other.findings()) {
-      long earliest = its.sinceNanos() + proofNanos + slack;
-      if (its.failing()
-          && probe.isAbout(its)
-          && startNanos - earliest < 0
-          && now - earliest >= slack) {
+      if (now - startNanos >= (undecided ? waitNanos : COST_NANOS)) {
         return true;
       }
     }
+    if (failure(probe, now).isPresent()) {
+      return false;
+    }
+    return now - startNanos >= ROUTINE_NANOS
+        || (failed != seenFailures
+            && saved(now) > KEPT_FOR_FAILURES
+            && probe.isIdleFor(waitNanos, now))
+        || awaitsProof(probe, others, now)
+        || (failure.isEmpty() && awaitsProof(speed, others, now));
+  }
+
+  private static Optional<Finding> failure(Probe of, long now) {
+    return of.finding(now).filter(Finding::failing);
+  }
+
+  /** Whether the check fails on another voter, and this master has not tried it since. */
+  private boolean awaitsProof(Probe of, List<Standing> others, long now) {
+    // The times of another master are uncertain by a round trip.
+    long slack = proofNanos / 6;
+    for (Standing other : others) {
+      Finding its = other.finding(of.check(), of.subject()).orElse(null);
+      if (its != null && its.failing()) {
+        long earliest = its.sinceNanos() + proofNanos + slack;
+        if (startNanos - earliest < 0 && now - earliest >= slack) {
+          return true;
+        }
+      }
+    }
     return false;
+  }
+
+  /** Adds the mount's failures, and its passes of the checks that another voter fails. */
+  void addFindings(List<Finding> findings, List<Standing> others, long now) {
+    for (Probe of : List.of(probe, speed)) {
+      failure(of, now).or(() -> proof(of, others)).ifPresent(findings::add);
+    }
   }
 
   /**
@@ -97,10 +137,12 @@ final class StoreSchedule {
    * reported as just long enough to be a proof, and only if the other master's failures surround
    * it.
    */
-  Optional<Finding> finding(long now) {
-    return probe
-        .finding(now)
-        .filter(Finding::failing)
-        .or(() -> probe.passedAt().map(start -> probe.passing(start - proofNanos, start)));
+  private Optional<Finding> proof(Probe of, List<Standing> others) {
+    for (Standing other : others) {
+      if (other.finding(of.check(), of.subject()).filter(Finding::failing).isPresent()) {
+        return of.passedAt().map(start -> of.passing(start - proofNanos, start));
+      }
+    }
+    return Optional.empty();
   }
 }

@@ -3,7 +3,9 @@ package io.cadastre.server.fitness;
 import io.cadastre.core.config.FitnessCheck;
 import io.cadastre.journal.raft.Membership;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -23,11 +25,14 @@ final class Watchdog {
    * @param voters all of them
    * @param follows whether this master follows the log well enough to lead
    * @param storeBehind whether its inode store has a compaction backlog
+   * @param stretch see {@link CpuMeter#stretch}
    */
-  record Context(List<Membership.Member> voters, boolean follows, boolean storeBehind) {}
+  record Context(
+      List<Membership.Member> voters, boolean follows, boolean storeBehind, double stretch) {}
 
   /**
    * @param others the other voters that respond
+   * @param mayLackCpu whether the verdict depends on the CPU that this master gets
    * @param order the latest order; null if there was none
    */
   record Verdict(
@@ -35,6 +40,7 @@ final class Watchdog {
       List<Standing> others,
       boolean defersElection,
       boolean needsRestart,
+      boolean mayLackCpu,
       Handovers.Order order) {}
 
   private final String name;
@@ -72,7 +78,13 @@ final class Watchdog {
     this.handovers = new Handovers(rules);
     this.ableFromNanos = now;
     this.verdict =
-        new Verdict(new Standing(name, true, false, List.of()), List.of(), false, false, null);
+        new Verdict(
+            new Standing(name, true, false, List.of(), Map.of()),
+            List.of(),
+            false,
+            false,
+            false,
+            null);
   }
 
   Verdict verdict() {
@@ -80,20 +92,26 @@ final class Watchdog {
   }
 
   void tick(Context context, long now) {
-    List<Reports.Report> heard =
-        context.voters().stream()
-            .flatMap(voter -> reports.of(voter.raftId(), now).stream())
-            .toList();
+    List<Reports.Report> heard = new ArrayList<>();
+    context.voters().forEach(voter -> reports.of(voter.raftId(), now).ifPresent(heard::add));
     List<Standing> others = heard.stream().map(Reports.Report::standing).toList();
     List<Finding> all = new ArrayList<>(findings.apply(others, now));
     if (checksPorts) {
       all.addAll(Reports.ports(heard));
     }
+    boolean mayLackCpu = all.stream().anyMatch(rules::mayLackCpu);
+    if (mayLackCpu) {
+      all.replaceAll(one -> rules.mayLackCpu(one) ? one.stretched(context.stretch()) : one);
+    }
     if (all.stream().anyMatch(one -> one.failing() && Rules.stopsMaster(one.check()))) {
       // If all masters recover together, the first one must not take over from the leader.
       ableFromNanos = now + rules.proofNanos(FitnessCheck.VOLUME);
     }
-    Standing own = new Standing(name, true, context.follows() && now - ableFromNanos >= 0, all);
+    Map<String, Long> electors = new HashMap<>();
+    Standing own =
+        new Standing(name, true, context.follows() && now - ableFromNanos >= 0, all, electors);
+    addElector(electors, own, now);
+    heard.forEach(report -> addElector(electors, report.standing(), report.sentNanos()));
     int voters = context.voters().size();
     Handovers.Order order = handovers.next(now, term.getAsLong(), own, others, voters).orElse(null);
     if (order != null && order.renounced()) {
@@ -106,6 +124,16 @@ final class Watchdog {
             others,
             others.stream().anyMatch(other -> other.canLead() && Rules.isFitter(other, own)),
             rules.needsRestart(own, context.storeBehind(), others, alone),
+            mayLackCpu,
             order == null ? verdict.order() : order);
+  }
+
+  /** A voter that does not check its volume is assumed to write whenever it responds. */
+  private static void addElector(Map<String, Long> electors, Standing voter, long heardNanos) {
+    if (Rules.canVote(voter)) {
+      electors.put(
+          voter.name(),
+          voter.finding(FitnessCheck.VOLUME, "").map(Finding::lastNanos).orElse(heardNanos));
+    }
   }
 }

@@ -11,6 +11,7 @@ import io.cadastre.core.api.proto.CompareResponse;
 import io.cadastre.core.api.proto.DiffPage;
 import io.cadastre.core.api.proto.DiffRequest;
 import io.cadastre.core.api.proto.MetadataServiceGrpc;
+import io.cadastre.core.api.proto.NodeInfoRequest;
 import io.cadastre.core.api.proto.QuorumInfo;
 import io.cadastre.core.api.proto.QuorumRequest;
 import io.cadastre.core.api.proto.ReplicaServiceGrpc;
@@ -27,6 +28,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -128,6 +130,16 @@ public final class LeaderLink implements ReadIndexClient, LeaderCalls, AutoClose
     } catch (MetadataException e) {
       return CompletableFuture.failedFuture(e);
     }
+  }
+
+  /**
+   * Tests the connection that reads and forwarded calls use, and blocks for at most the timeout.
+   *
+   * @throws MetadataException UNAVAILABLE if no master leads
+   */
+  public boolean responds(Duration timeout) {
+    Connection current = connection();
+    return current == null || current.responds(timeout);
   }
 
   /** By a connection of its own, so that this master may ask itself. */
@@ -271,6 +283,21 @@ public final class LeaderLink implements ReadIndexClient, LeaderCalls, AutoClose
           .withDeadlineAfter(QUORUM_MILLIS, TimeUnit.MILLISECONDS)
           .getQuorum(QuorumRequest.newBuilder().setAskMembers(true).build(), answer);
       return answer;
+    }
+
+    boolean responds(Duration timeout) {
+      // Otherwise gRPC pauses for up to two minutes between its attempts to connect.
+      channel.resetConnectBackoff();
+      try {
+        var unused =
+            AdminServiceGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS)
+                .getNodeInfo(NodeInfoRequest.getDefaultInstance());
+        return true;
+      } catch (StatusRuntimeException e) {
+        Status.Code code = e.getStatus().getCode();
+        return code != Status.Code.UNAVAILABLE && code != Status.Code.DEADLINE_EXCEEDED;
+      }
     }
 
     @Override

@@ -112,6 +112,30 @@ class FitnessTest {
   }
 
   @Test
+  void aFollowerThatCannotConnectToTheLeaderIsNotReady() {
+    try (MasterCluster cluster = MasterCluster.partitionable(directory, IMPATIENT, Map.of())) {
+      int leader = cluster.leader();
+      int follower = (leader + 1) % MasterCluster.SIZE;
+      // Without the check, the leader stays although its port is blocked.
+      cluster.stop(leader);
+      cluster.start(leader, Map.of("cadastre.master.fitness.disabled", "ports"));
+      cluster.makeLeader(leader);
+      cluster.stop(follower);
+      cluster.network().blockClientPort(leader);
+      cluster.start(follower);
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(cluster.master(follower).health().warnings())
+                      .anyMatch(text -> text.contains("the client port of the leader")));
+      assertThat(cluster.master(follower).health().ready()).isFalse();
+
+      cluster.stop(leader);
+      await().until(() -> cluster.master(follower).health().ready());
+    }
+  }
+
+  @Test
   void aNearlyFullDiskMovesLeadershipOnlyToAVoterWithSpace() {
     try (MasterCluster cluster = cluster()) {
       int roomy = (cluster.leader() + 1) % MasterCluster.SIZE;

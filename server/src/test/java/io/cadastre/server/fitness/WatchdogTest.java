@@ -12,6 +12,7 @@ import static io.cadastre.core.config.FitnessCheck.WORKERS;
 import static io.cadastre.server.fitness.SimulatedVoters.Behavior.FAILS;
 import static io.cadastre.server.fitness.SimulatedVoters.Behavior.HANGS;
 import static io.cadastre.server.fitness.SimulatedVoters.Behavior.WORKS;
+import static io.cadastre.server.fitness.SimulatedVoters.Behavior.takes;
 import static io.cadastre.server.fitness.SimulatedVoters.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,8 +21,10 @@ import io.cadastre.core.testing.SeededTest;
 import io.cadastre.server.fitness.Probe.Outcome;
 import io.cadastre.server.fitness.SimulatedVoters.Behavior;
 import io.cadastre.server.fitness.SimulatedVoters.Voter;
+import io.cadastre.server.quorum.HealthWarning;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** When leadership moves and when it stays, on virtual time. */
@@ -34,16 +37,13 @@ class WatchdogTest {
           new Fault(VOLUME, FAILS, 4.5),
           new Fault(VOLUME, takes(0.8), 16),
           new Fault(DISK_SPACE, FAILS, 4.5),
-          new Fault(APPLIER, HANGS, 10.5),
-          new Fault(WORKERS, HANGS, 4.5),
+          new Fault(APPLIER, HANGS, 11.5),
+          new Fault(WORKERS, HANGS, 5.5),
           new Fault(DESCRIPTORS, FAILS, 4.5),
-          new Fault(AUDIT, HANGS, 4.5),
+          new Fault(AUDIT, HANGS, 5.5),
           new Fault(CLOCK, FAILS, 4.5),
-          new Fault(STORE, FAILS, 20));
-
-  private static Behavior takes(double seconds) {
-    return nanos -> Optional.of(Outcome.PASSED).filter(unused -> nanos >= seconds * SECOND);
-  }
+          new Fault(STORE, FAILS, 20),
+          new Fault(STORE, takes(7), 150));
 
   private static SimulatedVoters busy(int count, long seed) {
     SimulatedVoters cluster = new SimulatedVoters(count, seed);
@@ -80,7 +80,7 @@ class WatchdogTest {
 
   @SeededTest({1, 2})
   void aProblemOfAllMovesNothingWhenItBeginsOrEnds(long seed) {
-    for (Fault fault : FAULTS) {
+    for (Fault fault : FAULTS.subList(0, FAULTS.size() - 1)) {
       SimulatedVoters cluster = busy(3, seed);
       Voter leader = cluster.leader;
       cluster.setAll(fault.check(), fault.behavior());
@@ -119,6 +119,48 @@ class WatchdogTest {
     }
     cluster.run(300);
     assertThat(cluster.changes).isEmpty();
+  }
+
+  @SeededTest({1, 2, 3})
+  void aVolumeThatStallsHalfOfTheTimeLosesLeadership(long seed) {
+    SimulatedVoters cluster = busy(3, seed);
+    long start = cluster.now;
+    cluster.leader.behavior.put(
+        VOLUME,
+        nanos ->
+            Optional.of(Outcome.PASSED)
+                .filter(unused -> (cluster.now - start) % (5 * SECOND) > 5 * SECOND / 2));
+    assertThat(cluster.awaitChange()).isLessThan(20);
+  }
+
+  @Test
+  void aSlowStoreIsBetterOnlyThanALostOne() {
+    SimulatedVoters cluster = busy(3, 1);
+    cluster.setAll(STORE, takes(4));
+    cluster.run(300);
+    assertThat(cluster.changes).isEmpty();
+    assertThat(cluster.voters)
+        .allSatisfy(
+            one ->
+                assertThat(one.problems())
+                    .extracting(Finding::check)
+                    .containsExactly(FitnessCheck.SLOW_STORE));
+
+    cluster.leader.behavior.put(STORE, FAILS);
+    assertThat(cluster.awaitChange()).isLessThan(60);
+  }
+
+  @Test
+  void theWarningsNameAMountThatOnlyThisMasterLacksAndCountTheRest() {
+    SimulatedVoters cluster = new SimulatedVoters(3, 100, SECOND / 8, new Random(1));
+    Voter first = cluster.leader;
+    cluster.voters.forEach(one -> one.store = mount -> mount < 99 || one == first ? FAILS : WORKS);
+    assertThat(cluster.awaitChange()).isLessThan(30);
+    cluster.run(5);
+    List<HealthWarning> warnings =
+        FitnessWarnings.of(first.problems(), first.watchdog.verdict().others());
+    assertThat(warnings.get(0).text()).contains("the store of " + SimulatedVoters.path(99));
+    assertThat(warnings.get(warnings.size() - 1).text()).contains("90 more of its mounts");
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.cadastre.server.bootstrap;
 import io.cadastre.core.config.Configuration;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.time.TimeSource;
+import io.cadastre.journal.raft.FatalHandler;
 import io.cadastre.server.call.AuditLog;
 import io.cadastre.server.fitness.Fitness;
 import io.cadastre.server.mount.MountedFileSystems;
@@ -26,6 +27,7 @@ final class FitnessParts {
       MountedFileSystems stores,
       Predicate<Duration> reachesLeader,
       TimeSource clock,
+      FatalHandler fatal,
       Metrics metrics) {
     return new Fitness(
         Fitness.Settings.of(configuration),
@@ -33,6 +35,7 @@ final class FitnessParts {
             following.journal(),
             following.role(),
             storage.directory(),
+            storage.groupId(),
             disk,
             // The other pools run tasks that may rightly take minutes.
             List.of(
@@ -43,7 +46,8 @@ final class FitnessParts {
             stores,
             () -> !checkpoints.fetch().state().isEmpty(),
             reachesLeader,
-            clock),
+            clock,
+            fatal),
         metrics);
   }
 }

@@ -284,6 +284,7 @@ public final class MasterServer implements AutoCloseable {
         mounted,
         timeout -> replica.link().responds(timeout),
         parts.clusterTime(),
+        fatal,
         metrics);
   }
 

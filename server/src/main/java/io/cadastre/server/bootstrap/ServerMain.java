@@ -55,6 +55,9 @@ public final class ServerMain {
   /** How long a stop may take while a log is stuck, whose volume may also hold the storage. */
   private static final Duration STUCK_STOP = Duration.ofSeconds(5);
 
+  /** How long a master may spend most of its time collecting a full heap. */
+  private static final Duration EXHAUSTED_HEAP = Duration.ofSeconds(15);
+
   private ServerMain() {}
 
   public static void main(String[] arguments) {
@@ -96,6 +99,7 @@ public final class ServerMain {
           new StorageDirectory(configuration.get(ConfigKeys.MASTER_STORAGE_DIR)).nativeLibraries());
       configuration.formerNames().forEach(LoggerFactory.getLogger(ServerMain.class)::warn);
       logSizing(configuration);
+      HeapWatch.start(EXHAUSTED_HEAP, ServerMain::halt);
       MasterLifecycle lifecycle =
           new MasterLifecycle(
               () -> new MasterServer(configuration, ServerMain::halt), ServerMain::halt);
@@ -172,13 +176,17 @@ public final class ServerMain {
     }
   }
 
+  /** Without free heap, the messages can fail. */
   private static void halt(String reason, Throwable cause) {
-    LogManager.getLogger(ServerMain.class).fatal("This master halts: {}", reason, cause);
-    System.err.println(
-        "This master halts: "
-            + reason
-            + (cause == null ? "" : " (" + IoErrors.innermost(cause) + ")"));
-    Logs.flushAndHalt(HALTED);
+    try {
+      LogManager.getLogger(ServerMain.class).fatal("This master halts: {}", reason, cause);
+      System.err.println(
+          "This master halts: "
+              + reason
+              + (cause == null ? "" : " (" + IoErrors.innermost(cause) + ")"));
+    } finally {
+      Logs.flushAndHalt(HALTED);
+    }
   }
 
   private static void fail(int code, String text) {

@@ -11,6 +11,7 @@ import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.thread.Threads;
 import io.cadastre.core.time.TimeSource;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.raft.FatalHandler;
 import io.cadastre.journal.raft.FitnessLink;
 import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.journal.raft.MemberCondition;
@@ -33,7 +34,6 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -47,7 +47,8 @@ import java.util.stream.Collectors;
  * verdict. Thread-safe; no public method blocks.
  *
  * <p>Three kinds of thread share the work. The {@link Watchdog} decides. The pacer starts the
- * probes and the watchdog's orders. Pool threads do everything that may hang.
+ * probes and the watchdog's orders. Pool threads do everything that may hang. The master halts if
+ * the watchdog or the pacer dies, because it would then look fit forever.
  */
 public final class Fitness implements FitnessLink, AutoCloseable {
   private static final long TICK_MILLIS = 125;
@@ -98,13 +99,15 @@ public final class Fitness implements FitnessLink, AutoCloseable {
       JournalMember journal,
       MasterRole role,
       StorageDirectory storage,
+      String groupId,
       DiskWatch disk,
       List<Workers> workers,
       Audit audit,
       MountedFileSystems stores,
       BooleanSupplier isFetching,
       Predicate<Duration> reachesLeader,
-      TimeSource clock) {}
+      TimeSource clock,
+      FatalHandler fatal) {}
 
   private final Settings settings;
   private final Parts parts;
@@ -118,7 +121,7 @@ public final class Fitness implements FitnessLink, AutoCloseable {
   private final Watchdog watchdog;
   private final Orders orders;
   private final ExecutorService pool;
-  private final ScheduledExecutorService pacer;
+  private final Thread pacer;
   private final Thread watchdogThread;
   private volatile Watchdog.Context context;
   private volatile boolean started;
@@ -135,8 +138,8 @@ public final class Fitness implements FitnessLink, AutoCloseable {
     clocks =
         new Clocks(parts.clock(), journal.raftId(), () -> context.voters(), this::journaledMillis);
     pool = Executors.newCachedThreadPool(Threads.numbered(name + "-fitness"));
-    pacer = Threads.scheduler(1, Threads.named(name + "-fitness-pacer"));
-    prober = new Prober(settings, parts, reports, clocks, pauses, pool);
+    pacer = Threads.vital(name + "-fitness-pacer", () -> repeat(this::pace), this::halt);
+    prober = new Prober(settings, parts, reports, clocks, pauses, pool, this::halt);
     watchdog =
         new Watchdog(
             name,
@@ -147,7 +150,7 @@ public final class Fitness implements FitnessLink, AutoCloseable {
             prober::findings,
             isOn(FitnessCheck.PORTS),
             System.nanoTime());
-    watchdogThread = Threads.daemon(name + "-watchdog", this::watch);
+    watchdogThread = Threads.vital(name + "-watchdog", () -> repeat(this::watch), this::halt);
     orders = new Orders(journal, rules, pool, metrics.counter(MetricNames.FITNESS_HANDOVERS));
     for (FitnessCheck check : FitnessCheck.values()) {
       metrics.gauge(
@@ -173,17 +176,35 @@ public final class Fitness implements FitnessLink, AutoCloseable {
       started = true;
       journal.link(this);
       watchdogThread.start();
-      var unused = pacer.scheduleWithFixedDelay(this::pace, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+      pacer.start();
+    }
+  }
+
+  /** A master that is stopping may lose its files and its threads. */
+  private void halt(String reason, Throwable cause) {
+    if (started) {
+      parts.fatal().halt(reason, cause);
+    }
+  }
+
+  private void repeat(Runnable tick) {
+    while (started) {
+      try {
+        tick.run();
+      } catch (RuntimeException e) {
+        // The pool and the journal refuse calls once this master stops.
+        if (started) {
+          throw e;
+        }
+      }
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS));
     }
   }
 
   private void watch() {
-    while (started) {
-      long now = System.nanoTime();
-      pauses.tick(now);
-      watchdog.tick(context, now);
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS));
-    }
+    long now = System.nanoTime();
+    pauses.tick(now);
+    watchdog.tick(context, now);
   }
 
   private void pace() {
@@ -349,7 +370,6 @@ public final class Fitness implements FitnessLink, AutoCloseable {
   public void close() {
     if (started) {
       started = false;
-      pacer.shutdownNow();
       pool.shutdownNow();
       prober.close();
     }

@@ -1,6 +1,7 @@
 package io.cadastre.server.fitness;
 
 import io.cadastre.core.config.FitnessCheck;
+import io.cadastre.journal.raft.FatalHandler;
 import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.journal.raft.storage.StorageDirectory;
 import io.cadastre.server.fitness.Probe.Outcome;
@@ -10,11 +11,13 @@ import io.cadastre.server.transaction.Leadership;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 
 /** The checks of this master's own volumes and threads. Each method is one attempt of a probe. */
@@ -37,9 +40,16 @@ final class OwnChecks implements AutoCloseable {
   private final List<Canary> workers;
   private final List<ScratchFile> volumes = new CopyOnWriteArrayList<>();
   private final Optional<ScratchFile> auditVolume;
+  private final OwnFiles files;
+  private final FatalHandler fatal;
   private volatile boolean auditVolumeWorked;
 
-  OwnChecks(Fitness.Parts parts) {
+  /** The consecutive attempts that have missed a file. */
+  private final AtomicInteger misses = new AtomicInteger();
+
+  OwnChecks(Fitness.Parts parts, FatalHandler fatal) {
+    this.fatal = fatal;
+    files = new OwnFiles(parts.storage(), parts.groupId());
     journal = parts.journal();
     role = parts.role();
     disk = parts.disk();
@@ -69,6 +79,20 @@ final class OwnChecks implements AutoCloseable {
 
   /** The Raft log may have a volume of its own. */
   private Outcome volume() throws IOException {
+    Optional<Path> lost = files.lost();
+    // An update that replaces a file need not be atomic, so one miss proves nothing.
+    if (lost.isPresent() && misses.incrementAndGet() == 2) {
+      fatal.halt(
+          "Its storage has lost the file "
+              + lost.get()
+              + ", so its writes would not survive a restart. See \"Lost disk\" in"
+              + " docs/operating/recovery.md",
+          null);
+    }
+    if (lost.isPresent()) {
+      return Outcome.failed("a file of its storage is missing");
+    }
+    misses.set(0);
     if (volumes.isEmpty()) {
       if (Files.isDirectory(storage.raft())
           && !Files.getFileStore(storage.raft()).equals(Files.getFileStore(storage.path()))) {

@@ -3,6 +3,7 @@ package io.cadastre.server.fitness;
 import io.cadastre.core.config.FitnessCheck;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.thread.Threads;
+import io.cadastre.journal.raft.FatalHandler;
 import io.cadastre.journal.raft.Membership;
 import io.cadastre.server.fitness.Probe.Outcome;
 import java.io.IOException;
@@ -42,11 +43,12 @@ final class Prober implements AutoCloseable {
       Reports reports,
       Clocks clocks,
       Pauses pauses,
-      Executor threads) {
+      Executor threads,
+      FatalHandler fatal) {
     Rules rules = new Rules(settings.timeout());
     this.disabled = settings.disabled();
     this.threads = threads;
-    this.checks = new OwnChecks(parts);
+    this.checks = new OwnChecks(parts, fatal);
     this.own =
         checks.probes(rules, pauses, clocks::check).stream()
             .filter(probe -> !disabled.contains(probe.check()))

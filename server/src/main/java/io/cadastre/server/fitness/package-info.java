@@ -6,6 +6,7 @@
  * their findings with the other voters' reports, {@code Rules} compares the masters, and {@code
  * Handovers} decides when leadership moves.
  *
- * <p>Nothing here is needed for safety. A wrong finding can only cause an election, or delay one.
+ * <p>A wrong finding can only cause an election, or delay one. The exception is {@code OwnFiles},
+ * which halts a master whose storage is gone.
  */
 package io.cadastre.server.fitness;

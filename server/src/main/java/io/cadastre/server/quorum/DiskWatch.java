@@ -69,7 +69,7 @@ public final class DiskWatch implements AutoCloseable {
       try {
         return Files.getFileStore(directory).getUsableSpace();
       } catch (IOException e) {
-        // A disk that cannot report this will fail the next write, which halts the master.
+        // The fitness check `volume` judges such a disk.
         LOG.warn("Cannot determine the free space of {}", directory, e);
         return Long.MAX_VALUE;
       }

@@ -71,7 +71,7 @@ public final class MasterProgram {
   }
 
   /** Whole paths: the program runs in a directory of its own. */
-  static String ownClassPath() {
+  public static String ownClassPath() {
     String own = System.getProperty("java.class.path");
     String[] parts = System.getProperty("surefire.test.class.path", own).split(File.pathSeparator);
     return Stream.of(parts)

@@ -16,14 +16,20 @@ import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.testing.MemoryStore;
 import io.cadastre.ufs.testing.StoreOperation;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real masters on Ratis, of which one is partly broken. The check `partial-failures` has more. */
 class FitnessTest {
@@ -132,6 +138,56 @@ class FitnessTest {
 
       cluster.stop(leader);
       await().until(() -> cluster.master(follower).health().ready());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"CURRENT", "log_inprogress_.*", ".*"})
+  void aMasterHaltsIfFilesOfItsStorageAreDeleted(String names) throws IOException {
+    try (MasterCluster cluster = cluster();
+        MetadataClient client = cluster.client()) {
+      client.createDirectory("/before", DirectoryOptions.DEFAULT);
+      int victim = cluster.leader();
+      awaitVolumeProbes(cluster, victim);
+      assertThat(cluster.halted()).isEmpty();
+      try (Stream<Path> files = Files.walk(cluster.storage(victim))) {
+        for (Path file : files.filter(Files::isRegularFile).toList()) {
+          if (file.getFileName().toString().matches(names)) {
+            Files.deleteIfExists(file);
+          }
+        }
+      }
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(List.copyOf(cluster.halted()))
+                      .anyMatch(
+                          text ->
+                              text.startsWith(
+                                  MasterCluster.name(victim) + ": Its storage has lost the file")));
+    }
+  }
+
+  /** A problem takes several rounds of all probes. The followers share it, so nothing moves. */
+  private static void awaitVolumeProbes(MasterCluster cluster, int member) {
+    IntStream.range(0, MasterCluster.SIZE).forEach(one -> cluster.host(one).setDiskSpace(1));
+    await()
+        .until(() -> cluster.master(member).gauge(MetricNames.FITNESS_PROBLEMS, "disk_space") > 0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"-watchdog", "-fitness-pacer"})
+  void aMasterHaltsIfAThreadOfItsChecksDies(String suffix) {
+    Set<Thread> earlier = Thread.getAllStackTraces().keySet();
+    try (MasterCluster cluster = cluster()) {
+      String name = MasterCluster.name(cluster.leader()) + suffix;
+      Thread thread =
+          Thread.getAllStackTraces().keySet().stream()
+              .filter(one -> one.getName().equals(name) && !earlier.contains(one))
+              .findAny()
+              .orElseThrow();
+      thread.getUncaughtExceptionHandler().uncaughtException(thread, new StackOverflowError());
+      assertThat(cluster.halted()).singleElement().asString().contains("A vital thread has died");
     }
   }
 

@@ -45,7 +45,7 @@ Exit codes: 0 as it must be, 1 not so, 2 usage, 77 skipped for want of what the 
 (def ^:private defaults
   {:workload "mixed" :fault "kill-leader" :times 5 :rate 400 :concurrency 16 :base-port 23000})
 
-(def ^:private numbers #{:times :rate :concurrency :seed :base-port :runs :seconds :masters :release-masters :patience})
+(def ^:private numbers #{:times :rate :concurrency :seed :base-port :runs :seconds :masters :release-masters :patience :pairs})
 
 (def ^:private faults
   "One turn of each fault."
@@ -66,7 +66,7 @@ Exit codes: 0 as it must be, 1 not so, 2 usage, 77 skipped for want of what the 
 
 (defn- checked [{:keys [workload] :as options}]
   (let [unknown (first (remove faults (fault-names options)))
-        too-small (first (filter #(< (get options % 1) 1) [:runs :seconds :release-masters :patience]))
+        too-small (first (filter #(< (get options % 1) 1) [:runs :seconds :release-masters :patience :pairs]))
         problem (when (= "partial-failures" (:name options)) (partial-failures/usage-error options))]
     (cond
       unknown {:error (str "unknown fault '" unknown "'")}

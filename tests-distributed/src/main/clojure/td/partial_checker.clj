@@ -5,11 +5,11 @@
             [td.checker :as checker]
             [td.history :as history]
             [td.mounted :as mounted]
-            [td.partial-faults :refer [faults]]))
+            [td.partial-faults :refer [traits]]))
 
 (def ^:private second-ns 1000000000)
 
-(defn limit-s "The longest pause of writes that a fault on one master may cause." [fault] (if (:slow? (faults fault)) 60 20))
+(defn limit-s "The longest pause of writes that a fault on one master may cause." [fault] (if (:slow? (traits fault)) 60 20))
 
 (def ^:private stall-ns "Writes are not fast if they pause this long. A slow disk stalls for 3 s." (* 2 second-ns))
 
@@ -34,7 +34,7 @@
 (defn- pause
   "The longest time without a write that counts, between the injection of a fault and the start of its repair."
   [fault writes from to]
-  (let [{:keys [store? throttles?]} (faults fault)
+  (let [{:keys [store? throttles?]} (traits fault)
         times (sort (for [write writes :when (and (< from (:to write) to) (or (not store?) (on-mount? write)))] (:to write)))
         points (concat [from] (cond-> times throttles? steady) [to])
         gaps (map - (rest points) points)]
@@ -68,16 +68,18 @@
        (remove #(= :skipped (:value (second (first %)))))))
 
 (defn- judge [writes [[break broken] [_ endured] [heal healed]]]
-  (let [{:keys [fault target]} (:value break)
+  (let [{:keys [fault target no-majority?]} (:value break)
         {:keys [seen restarts unrecovered]} (:value healed)
         {:keys [pause-ms resumed?]} (pause fault writes (:time break) (:time heal))
-        changes (leader-changes (:halts? (faults fault)) seen)
+        changes (leader-changes (:halts? (traits fault)) seen)
         error (some :error [broken endured healed])
-        one? (not= :all target)
+        all? (= :all target)
+        resumes? (not (or all? no-majority?))
         problems (cond-> []
-                   (and one? (not resumed?)) (conj "writes did not resume")
-                   (and one? resumed? (> pause-ms (* 1000 (limit-s fault)))) (conj (str "paused for over " (limit-s fault) " s"))
-                   (and (not one?) (< 1 changes)) (conj "more than one change of leader")
+                   (and resumes? (not resumed?)) (conj "writes did not resume")
+                   (and resumes? resumed? (> pause-ms (* 1000 (limit-s fault))))
+                   (conj (str "paused for over " (limit-s fault) " s"))
+                   (and all? (< 1 changes)) (conj "more than one change of leader")
                    unrecovered (conj (str "no recovery: " unrecovered)))]
     {:fault fault :target target :pause-ms pause-ms :leader-changes changes :restarts restarts
      :valid? (cond error :unknown (seq problems) false :else true)
@@ -93,7 +95,7 @@
   "As td.checker/errors, but a call may report the fault that it overlaps: a failing store, or a damaged disk."
   [test history]
   (let [spans (for [[[break] _ [_ healed]] (episodes history)]
-                (assoc (faults (get-in break [:value :fault])) :from (:time break) :to (:time healed)))
+                (assoc (traits (get-in break [:value :fault])) :from (:time break) :to (:time healed)))
         reports-fault? (fn [{[code] :error :keys [time] :as event}]
                          (some (fn [{:keys [from to store? halts?]}]
                                  (and (< from time to)

@@ -19,8 +19,13 @@
 
 (defn- names [text] (some->> (some-> text (str/split #"," -1)) (map keyword)))
 
-(defn plan
-  "The [fault target] of each episode. A single master is all of them."
+(defn- random-pairs [{:keys [pairs seed]}]
+  (let [all (java.util.ArrayList. ^java.util.Collection partial-faults/pairs)]
+    (java.util.Collections/shuffle all (java.util.Random. (long (or seed 0))))
+    (for [pair (take pairs all)] [pair :pair])))
+
+(defn- single-faults
+  "A single master is all of them."
   [{:keys [small masters] :as options}]
   (let [chosen (names (:faults options))
         targets (names (:targets options))]
@@ -32,7 +37,10 @@
                               [fault target]))]
        [fault (if (= 1 masters) :all target)]))))
 
-(defn usage-error [{:keys [masters release release-masters] :or {masters 3} :as options}]
+(defn plan "The [fault target] of each episode." [options]
+  (if (:pairs options) (random-pairs options) (single-faults options)))
+
+(defn usage-error [{:keys [masters pairs release release-masters] :or {masters 3} :as options}]
   (let [unknown (fn [option known]
                   (when-let [wrong (first (remove (set known) (names (option options))))]
                     (str "--" (name option) " takes " (str/join ", " (map name known)) "; not '" (name wrong) "'")))]
@@ -40,6 +48,7 @@
         (unknown :targets all-targets)
         (cond
           (not (#{1 3 5} masters)) "--masters must be 1, 3 or 5"
+          (and pairs (or (= 1 masters) (:faults options) (:targets options))) "--pairs needs several masters, and chooses the faults itself"
           (and release-masters (not release)) "--release-masters needs --release"
           (and release (not (.isFile (io/file release "bin" "cadastre")))) "--release needs a directory that contains bin/cadastre"
           (and release (<= masters (or release-masters 1))) "--release-masters must be less than --masters"))))
@@ -89,7 +98,10 @@
                        :properties properties
                        :faults (concat (proof/load-for 5)
                                        (for [[what target] episodes]
-                                         [(fault :break {:fault what :target target}) (fault :endure) (fault :heal)])
+                                         [(fault :break {:fault what :target target
+                                                         :no-majority? (not (partial-faults/leaves-majority? what (:masters options)))})
+                                          (fault :endure)
+                                          (fault :heal)])
                                        [proof/stop-load])
                        :checkers {:episodes verdict/verdicts :errors verdict/errors}})
       (update :cluster assoc :log-disk? true :customize (customize options episodes))
@@ -105,10 +117,11 @@
         (recur (drop done episodes) (conj runs results))
         (conj runs results)))))
 
-(def ^:private row-format "  %-15s %-9s %13s %15s %9s  %s")
+(def ^:private row-format "  %-30s %-9s %13s %15s %9s  %s")
 
 (defn- row [{:keys [fault target pause-ms leader-changes restarts valid? problems]}]
-  (format row-format (name fault) (name target) (format "%.1f s" (/ pause-ms 1000.0)) leader-changes restarts
+  (format row-format (str/join "+" (map name (flatten [fault]))) (name target)
+          (format "%.1f s" (/ pause-ms 1000.0)) leader-changes restarts
           (if (true? valid?) "ok" (str "WRONG " (str/join "; " problems)))))
 
 (defn- report [{:keys [episodes stalls unexamined] :as results}]

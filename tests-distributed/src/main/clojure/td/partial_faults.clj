@@ -11,6 +11,7 @@
     :corrupts?  the master must be rebuilt afterwards
     :lead?      it does harm once the master is elected, so the nemesis tries to bring that about
     :flood?     it does harm once the queue of the audit log is full, so the nemesis fills that queue
+    :stops-log? the master writes its log slowly or not at all
     :optional?  it runs only if it is named"
   (:require [clojure.java.io :as io]
             [clojure.string :as str]
@@ -38,7 +39,7 @@
   (sh! "mount" "--make-rshared" "/")
   (let [library (clock/build! (io/file dir))]
     #(cond-> (assoc % :wrapper wrapper :environment (clock/environment! library %))
-       (some #{:hung-workers :hung-applier} names) (assoc :java-options [(debugger/java-option %)]))))
+       (some #{:hung-workers :hung-applier} (flatten names)) (assoc :java-options [(debugger/java-option %)]))))
 
 (defn unavailable
   "Why these faults cannot be injected here, or nil if they can."
@@ -131,9 +132,9 @@
 (def faults
   "By name, in the order in which they run."
   (array-map
-   :frozen-volume {:break! (freeze [:disk :logs])}
+   :frozen-volume {:break! (freeze [:disk :logs]) :stops-log? true}
    :frozen-logs {:break! (freeze [:logs]) :flood? true}
-   :slow-disk {:break! (freeze [:disk] 3) :slow? true :throttles? true}
+   :slow-disk {:break! (freeze [:disk] 3) :slow? true :throttles? true :stops-log? true}
    :blocked-ports {:break! (block :rpc-port :http-port)}
    :blocked-grpc {:break! (block :rpc-port) :optional? true}
    :blocked-http {:break! (block :http-port) :optional? true}
@@ -141,10 +142,35 @@
    :hung-applier {:break! (hang "-apply")}
    :missing-store {:break! (cover-store "755") :slow? true :store? true}
    :refusing-store {:break! (cover-store "000") :slow? true :store? true}
-   :no-descriptors {:break! no-descriptors :halts? true}
-   :full-disk {:break! (fn [_ node] (disk/fill! (:disk node))) :halts? true}
-   :io-errors {:break! io-errors :halts? true}
+   :no-descriptors {:break! no-descriptors :halts? true :stops-log? true}
+   :full-disk {:break! (fn [_ node] (disk/fill! (:disk node))) :halts? true :stops-log? true}
+   :io-errors {:break! io-errors :halts? true :stops-log? true}
    :corrupt-log {:break! (corrupt newest-segment) :halts? true :corrupts? true :lead? true}
    :corrupt-sst {:prepare! await-sst :break! (corrupt largest-sst) :halts? true :corrupts? true :lead? true}
    :clock-behind {:break! (jump -2) :lead? true}
    :clock-ahead {:break! (jump 2) :lead? true}))
+
+(def ^:private cut-from-leader
+  "Only for the follower of a pair."
+  {:break! (fn [{:keys [admin] :as test} node]
+             (let [leader (get-in test [:cluster :nodes (cluster/await-leader admin cluster/hang-s)])
+                   links [[leader node] [node leader]]]
+               (net/lose! links)
+               #(net/heal! links)))})
+
+(defn traits
+  "The map of a fault's name. A pair of names has the flags of both, and the :break! of the first."
+  [fault]
+  (cond (vector? fault) (apply merge (map traits (reverse fault)))
+        (= :cut-from-leader fault) cut-from-leader
+        :else (faults fault)))
+
+(def pairs
+  "Each [fault of the leader, fault of a follower]. Faults that need further steps of the nemesis are left out."
+  (let [plain (for [[fault {:keys [lead? flood? optional?]}] faults :when (not (or lead? flood? optional?))] fault)]
+    (for [of-leader plain, of-follower (cons :cut-from-leader plain)] [of-leader of-follower])))
+
+(defn leaves-majority?
+  "Whether a majority of these masters can still write the log quickly."
+  [fault masters]
+  (or (not (vector? fault)) (< 3 masters) (not-every? (comp :stops-log? traits) fault)))

@@ -1,5 +1,6 @@
 (ns td.partial-nemesis
-  "Applies a fault of td.partial-faults to the :leader, a :follower or :all masters. Such an episode has three operations:
+  "Applies a fault of td.partial-faults to the :leader, a :follower or :all masters, or a :pair of faults to the leader and
+  a follower. Such an episode has three operations:
 
     :break   injects the fault in :value {:fault :target}
     :endure  waits until the fault has lasted its minimum time and, if it is on one master, until writes have resumed
@@ -15,7 +16,7 @@
             [td.membership :as membership]
             [td.nemesis :as nemesis]
             [td.partial-checker :as verdict]
-            [td.partial-faults :refer [faults]])
+            [td.partial-faults :refer [traits]])
   (:import (io.cadastre.client MetadataClient)
            (io.cadastre.core.error MetadataException)
            (io.cadastre.core.json JsonReader)
@@ -103,17 +104,20 @@
     (case target
       :leader [(cluster/await-true "a leader" cluster/hang-s #(first (filter leads? own)))]
       :follower [(first (remove leads? (concat own (nodes test))))]
+      :pair (into (victims test :leader) (victims test :follower))
       :all (vec (nodes test)))))
 
-(defn- break! [test {:keys [fault target]}]
-  (reset! (episode test) {:fault fault :target target :seen [] :restarts 0 :repairs []})
-  (let [{:keys [prepare! break!]} (faults fault)
+(defn- break! [test {:keys [fault target] :as chosen}]
+  (reset! (episode test) (assoc chosen :seen [] :restarts 0 :repairs []))
+  (let [{:keys [prepare!]} (traits fault)
         victims (victims test target)]
     (when prepare! (run! prepare! victims))
     (observe! test)
     (log/info fault "on" target (mapv :name victims))
     (swap! (episode test) assoc :victims victims)
-    (doseq [node victims :let [repair! (break! test node)]]
+    ;; In a pair, the follower comes first, while the leader still responds.
+    (doseq [[node its] (if (= :pair target) (reverse (map vector victims fault)) (map vector victims (repeat fault)))
+            :let [repair! ((:break! (traits its)) test node)]]
       (swap! (episode test) update :repairs conj repair!))
     (reset! (get-in test [:partial :writes]) [])
     {:fault fault :target target :masters (mapv :name victims)}))
@@ -144,7 +148,7 @@
   (when ((cluster/infos admin) name)
     (when (= name (cluster/leader admin))
       (try-transfer! test (first (remove #{name} (map :name (nodes test))))))
-    (when-let [leader (and (not (try-transfer! test name)) (not (:corrupts? (faults (:fault @(episode test)))))
+    (when-let [leader (and (not (try-transfer! test name)) (not (:corrupts? (traits (:fault @(episode test)))))
                            (get-in test [:cluster :nodes (cluster/leader admin)]))]
       (cluster/pause! leader)
       (try
@@ -174,17 +178,17 @@
 (defn- minimum-s
   "A fault lasts long enough for a hand-over, and on all masters for several."
   [fault target]
-  (if (= :all target) (if (:slow? (faults fault)) 40 15) 8))
+  (if (= :all target) (if (:slow? (traits fault)) 40 15) 8))
 
 (defn- endure! [test]
-  (let [{:keys [fault target victims]} @(episode test)
-        {:keys [lead? flood? store?]} (faults fault)
+  (let [{:keys [fault target victims no-majority?]} @(episode test)
+        {:keys [lead? flood? store?]} (traits fault)
         all? (= :all target)
         patience (or (get-in test [:partial :patience]) (+ 10 (verdict/limit-s fault)))]
     (when (and lead? (not all?)) (offer-leadership! test (first victims)))
     (when flood? (flood! test victims))
     (watch! test (minimum-s fault target) (constantly false))
-    (when-not all?
+    (when-not (or all? no-majority?)
       (watch! test (- patience (minimum-s fault target)) #(writes-flow? test (if store? :mount? any?))))))
 
 ;; ---- :heal
@@ -218,7 +222,7 @@
   (let [{:keys [fault target victims repairs]} @(episode test)]
     (run! #(%) repairs)
     (swap! (episode test) dissoc :started)
-    (when (and (:corrupts? (faults fault)) (not= :all target)) (run! #(rebuild! test %) victims))
+    (when (and (:corrupts? (traits fault)) (not= :all target)) (run! #(rebuild! test %) victims))
     (reset! (get-in test [:partial :writes]) [])
     (let [index (reduce max 0 (cluster/applied (:admin test)))
           reason (volatile! nil)]

@@ -4,7 +4,8 @@
             [td.cli :as cli]
             [td.disk :as disk]
             [td.partial-checker :as verdict]
-            [td.partial-failures :as partial-failures]))
+            [td.partial-failures :as partial-failures]
+            [td.partial-faults :as partial-faults]))
 
 (defn- event [seconds process type more] (merge {:time (long (* 1e9 seconds)) :process process :type type} more))
 
@@ -91,6 +92,21 @@
   (is (= [[:blocked-http :all]] (partial-failures/plan {:masters 1 :faults "blocked-http"})))
   (doseq [wrong [["--faults" "x"] ["--targets" "leader,"] ["--masters" "2"] ["--release-masters" "1"] ["--patience" "0"]]]
     (is (:error (cli/parse (into ["proof" "partial-failures"] wrong))) (str wrong))))
+
+(deftest a-pair-must-let-writes-resume-wherever-a-majority-is-left
+  (let [pair [:frozen-volume :missing-store]]
+    (is (= ["writes did not resume"] (problems pair :pair nil (writes "/a" 0 110))) "the flags of both faults apply")
+    (is (= [] (problems pair :pair nil (writes "/data/a" 50 110)))))
+  (is (partial-faults/leaves-majority? [:frozen-volume :cut-from-leader] 3))
+  (is (partial-faults/leaves-majority? [:frozen-volume :io-errors] 5))
+  (is (not (partial-faults/leaves-majority? [:frozen-volume :io-errors] 3))))
+
+(deftest the-seed-selects-the-pairs
+  (let [plan #(partial-failures/plan {:masters 3 :pairs 20 :seed %})]
+    (is (= 20 (count (set (plan 1)))))
+    (is (= (plan 1) (plan 1)))
+    (is (not= (plan 1) (plan 2))))
+  (is (:error (cli/parse ["proof" "partial-failures" "--pairs" "2" "--masters" "1"]))))
 
 (deftest only-a-volume-of-the-run-can-be-damaged
   (let [dir (io/file "target" "no-such-volume")]

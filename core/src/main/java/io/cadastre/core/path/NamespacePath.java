@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * An absolute, normalized path in the namespace. Immutable. {@code /} is the root. A path is valid
@@ -23,14 +24,25 @@ public final class NamespacePath implements Comparable<NamespacePath> {
   /** Longest path, in bytes of UTF-8. */
   public static final int MAX_PATH_BYTES = 4096;
 
-  public static final NamespacePath ROOT = new NamespacePath("/", new String[0]);
+  /** A string needs 48 bytes for a name of one character, so deeper names are only in the text. */
+  private static final int KEPT_NAMES = 32;
+
+  public static final NamespacePath ROOT = new NamespacePath("/", 0, new char[0], new String[0]);
 
   private final String text;
-  private final String[] components;
+  private final int depth;
 
-  private NamespacePath(String text, String[] components) {
+  /** Where each component ends in the text. An ancestor shares both arrays with its descendant. */
+  private final char[] ends;
+
+  /** The first components. */
+  private final String[] names;
+
+  private NamespacePath(String text, int depth, char[] ends, String[] names) {
     this.text = text;
-    this.components = components;
+    this.depth = depth;
+    this.ends = ends;
+    this.names = names;
   }
 
   /**
@@ -73,8 +85,15 @@ public final class NamespacePath implements Comparable<NamespacePath> {
     if (parts.isEmpty()) {
       return ROOT;
     }
-    String[] components = parts.toArray(String[]::new);
-    return new NamespacePath(normal ? path : "/" + String.join("/", components), components);
+    char[] ends = new char[parts.size()];
+    String[] names = new String[Math.min(ends.length, KEPT_NAMES)];
+    for (int i = 0, end = 0; i < ends.length; i++) {
+      end += 1 + parts.get(i).length();
+      ends[i] = (char) end;
+    }
+    Arrays.setAll(names, parts::get);
+    return new NamespacePath(
+        normal ? path : "/" + String.join("/", parts), ends.length, ends, names);
   }
 
   /** Whether this name is a valid path component. */
@@ -136,21 +155,22 @@ public final class NamespacePath implements Comparable<NamespacePath> {
   }
 
   public boolean isRoot() {
-    return components.length == 0;
+    return depth == 0;
   }
 
   /** Number of components; 0 for the root. */
   public int depth() {
-    return components.length;
+    return depth;
   }
 
   public String component(int index) {
-    return components[index];
+    Objects.checkIndex(index, depth);
+    return index < names.length ? names[index] : text.substring(ends[index - 1] + 1, ends[index]);
   }
 
   /** The last component; empty for the root. */
   public String name() {
-    return components.length == 0 ? "" : components[components.length - 1];
+    return depth == 0 ? "" : component(depth - 1);
   }
 
   /**
@@ -159,25 +179,22 @@ public final class NamespacePath implements Comparable<NamespacePath> {
    * @throws IllegalStateException for the root
    */
   public NamespacePath parent() {
-    if (components.length == 0) {
+    if (depth == 0) {
       throw new IllegalStateException("the root has no parent");
     }
-    return ancestor(components.length - 1);
+    return ancestor(depth - 1);
   }
 
   /** The first `depth` components. */
   public NamespacePath ancestor(int depth) {
-    if (depth == components.length) {
+    if (depth == this.depth) {
       return this;
     }
     if (depth == 0) {
       return ROOT;
     }
-    int end = 0;
-    for (int i = 0; i < depth; i++) {
-      end += 1 + components[i].length();
-    }
-    return new NamespacePath(text.substring(0, end), Arrays.copyOf(components, depth));
+    Objects.checkIndex(depth, this.depth);
+    return new NamespacePath(text.substring(0, ends[depth - 1]), depth, ends, names);
   }
 
   /**
@@ -191,14 +208,19 @@ public final class NamespacePath implements Comparable<NamespacePath> {
     if (joined.length() > MAX_PATH_BYTES / 3 && utf8Length(joined) > MAX_PATH_BYTES) {
       throw invalid("The path is longer than " + MAX_PATH_BYTES + " bytes", shorten(joined));
     }
-    String[] longer = Arrays.copyOf(components, components.length + 1);
-    longer[components.length] = name;
-    return new NamespacePath(joined, longer);
+    char[] moreEnds = Arrays.copyOf(ends, depth + 1);
+    moreEnds[depth] = (char) joined.length();
+    String[] moreNames = names;
+    if (depth < KEPT_NAMES) {
+      moreNames = Arrays.copyOf(names, depth + 1);
+      moreNames[depth] = name;
+    }
+    return new NamespacePath(joined, depth + 1, moreEnds, moreNames);
   }
 
   /** Whether this path equals the other one, or is its ancestor. */
   public boolean isPrefixOf(NamespacePath other) {
-    return other.components.length >= components.length
+    return other.depth >= depth
         && other.text.startsWith(text)
         && (isRoot()
             || other.text.length() == text.length()
@@ -207,8 +229,23 @@ public final class NamespacePath implements Comparable<NamespacePath> {
 
   /** The deepest path that is at or above both paths. */
   public NamespacePath commonAncestor(NamespacePath other) {
-    int differs = Arrays.mismatch(components, other.components);
-    return differs < 0 ? this : ancestor(differs);
+    int same = commonLength(other);
+    int shared = 0;
+    while (shared < Math.min(depth, other.depth)
+        && ends[shared] <= same
+        && ends[shared] == other.ends[shared]) {
+      shared++;
+    }
+    return ancestor(shared);
+  }
+
+  private int commonLength(NamespacePath other) {
+    int common = Math.min(text.length(), other.text.length());
+    int at = 0;
+    while (at < common && text.charAt(at) == other.text.charAt(at)) {
+      at++;
+    }
+    return at;
   }
 
   /** Returns the part below an ancestor, without a leading slash; empty if the paths are equal. */
@@ -216,7 +253,7 @@ public final class NamespacePath implements Comparable<NamespacePath> {
     if (!ancestor.isPrefixOf(this)) {
       throw new IllegalArgumentException(ancestor + " is not above " + this);
     }
-    if (ancestor.components.length == components.length) {
+    if (ancestor.depth == depth) {
       return "";
     }
     return text.substring(ancestor.isRoot() ? 1 : ancestor.text.length() + 1);
@@ -233,14 +270,25 @@ public final class NamespacePath implements Comparable<NamespacePath> {
 
   @Override
   public int compareTo(NamespacePath other) {
-    int common = Math.min(components.length, other.components.length);
-    for (int i = 0; i < common; i++) {
-      int order = compareNames(components[i], other.components[i]);
-      if (order != 0) {
-        return order;
+    return compare(text, text.length(), other.text, other.text.length());
+  }
+
+  /** Compares the first characters of two texts as paths: a slash is lower than any character. */
+  public static int compare(String left, int leftLength, String right, int rightLength) {
+    for (int i = 0; i < Math.min(leftLength, rightLength); i++) {
+      char a = left.charAt(i);
+      char b = right.charAt(i);
+      if (a != b) {
+        return a == '/' ? -1 : b == '/' ? 1 : compareChars(a, b);
       }
     }
-    return components.length - other.components.length;
+    return leftLength - rightLength;
+  }
+
+  /** UTF-16 puts surrogates below U+E000..U+FFFF; UTF-8 puts them above. */
+  private static int compareChars(char a, char b) {
+    boolean aHigh = Character.isSurrogate(a);
+    return aHigh == Character.isSurrogate(b) ? a - b : aHigh ? 1 : -1;
   }
 
   /** Compares two names in unsigned UTF-8 bytes, without encoding them. */
@@ -250,10 +298,7 @@ public final class NamespacePath implements Comparable<NamespacePath> {
       char a = left.charAt(i);
       char b = right.charAt(i);
       if (a != b) {
-        // UTF-16 puts surrogates below U+E000..U+FFFF; UTF-8 puts them above.
-        boolean aHigh = Character.isSurrogate(a);
-        boolean bHigh = Character.isSurrogate(b);
-        return aHigh == bHigh ? a - b : aHigh ? 1 : -1;
+        return compareChars(a, b);
       }
     }
     return left.length() - right.length();

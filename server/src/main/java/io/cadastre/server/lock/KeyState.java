@@ -12,7 +12,7 @@ import java.util.List;
  * only.
  */
 final class KeyState {
-  final String key;
+  final LockKey key;
   private int sharedHolders;
   private boolean heldExclusively;
 
@@ -21,7 +21,7 @@ final class KeyState {
 
   private LinkedHashSet<Waiter> exclusiveWaiters;
 
-  KeyState(String key) {
+  KeyState(LockKey key) {
     this.key = key;
   }
 

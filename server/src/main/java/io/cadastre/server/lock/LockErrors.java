@@ -21,6 +21,13 @@ final class LockErrors {
         .with("limit", limit);
   }
 
+  static MetadataException tooManyKeys(int limit) {
+    return new MetadataException(
+            ErrorCode.BUSY,
+            "Too many operations on many or very deep paths are in progress; try again later")
+        .with("limit", limit);
+  }
+
   static MetadataException noThread(RejectedExecutionException cause) {
     return new MetadataException(
         ErrorCode.BUSY,

@@ -3,7 +3,7 @@ package io.cadastre.server.lock;
 import io.cadastre.core.path.NamespacePath;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
+import java.util.BitSet;
 import java.util.List;
 
 /**
@@ -25,16 +25,15 @@ public final class LockRequest {
   /** Sorts before every path (a slash is greater), and no path starts with it. */
   private static final String NAME_PREFIX = "!";
 
-  private static final Comparator<String> KEY_ORDER = LockRequest::compareKeys;
+  private static final LockKey ROOT = LockKey.of(NamespacePath.ROOT.toString());
 
-  private final String[] keys;
+  private final LockKey[] keys;
   private final boolean[] exclusive;
   private final int hash;
 
-  private LockRequest(String[] keys, boolean[] exclusive) {
+  private LockRequest(LockKey[] keys, boolean[] exclusive) {
     this.keys = keys;
     this.exclusive = exclusive;
-    // Strings cache their hash, so computing it here keeps that work outside the table's mutex.
     this.hash = 31 * Arrays.hashCode(keys) + Arrays.hashCode(exclusive);
   }
 
@@ -49,12 +48,13 @@ public final class LockRequest {
    * @param names at least one, in ascending order of unsigned UTF-8 bytes
    */
   public static LockRequest forWrites(NamespacePath directory, List<String> names) {
-    String[] above = chain(directory, Mode.SHARED).keys;
-    String[] keys = Arrays.copyOf(above, above.length + names.size());
+    LockKey[] above = chain(directory, Mode.SHARED).keys;
+    LockKey[] keys = Arrays.copyOf(above, above.length + names.size());
     boolean[] exclusive = new boolean[keys.length];
     String prefix = directory.isRoot() ? "/" : directory + "/";
     for (int i = above.length; i < keys.length; i++) {
-      keys[i] = prefix.concat(names.get(i - above.length));
+      String text = prefix.concat(names.get(i - above.length));
+      keys[i] = above[above.length - 1].extendedTo(text, text.length());
       exclusive[i] = true;
     }
     return new LockRequest(keys, exclusive);
@@ -62,10 +62,7 @@ public final class LockRequest {
 
   /** Locks each of these paths as {@link #forWrite} does. There must be at least one. */
   public static LockRequest forWrites(List<NamespacePath> paths) {
-    int half = paths.size() / 2;
-    return half == 0
-        ? forWrite(paths.get(0))
-        : forWrites(paths.subList(0, half)).and(forWrites(paths.subList(half, paths.size())));
+    return chains(paths, Mode.EXCLUSIVE);
   }
 
   /** For a rename: both paths exclusive, all ancestors of both shared. */
@@ -85,17 +82,13 @@ public final class LockRequest {
 
   /** Locks a resource that is not a path. */
   public static LockRequest nameLock(String name, Mode mode) {
-    return new LockRequest(new String[] {nameKey(name)}, new boolean[] {mode == Mode.EXCLUSIVE});
+    return new LockRequest(
+        new LockKey[] {LockKey.of(nameKey(name))}, new boolean[] {mode == Mode.EXCLUSIVE});
   }
 
-  /** Adds shared locks on many paths and their ancestors, by merging halves. */
+  /** Adds shared locks on many paths and their ancestors. */
   public LockRequest withAllShared(List<NamespacePath> paths) {
-    if (paths.size() <= 1) {
-      return paths.isEmpty() ? this : withShared(paths.get(0));
-    }
-    int half = paths.size() / 2;
-    return withAllShared(paths.subList(0, half))
-        .and(withAllShared(paths.subList(half, paths.size())));
+    return paths.isEmpty() ? this : and(chains(paths, Mode.SHARED));
   }
 
   /** Adds shared locks on a path and its ancestors. */
@@ -105,7 +98,7 @@ public final class LockRequest {
 
   /** Merges two requests. A key is exclusive if either request needs it exclusively. */
   public LockRequest and(LockRequest other) {
-    String[] mergedKeys = new String[keys.length + other.keys.length];
+    LockKey[] mergedKeys = new LockKey[keys.length + other.keys.length];
     boolean[] mergedModes = new boolean[mergedKeys.length];
     int left = 0;
     int right = 0;
@@ -114,7 +107,7 @@ public final class LockRequest {
       int order =
           left == keys.length
               ? 1
-              : right == other.keys.length ? -1 : KEY_ORDER.compare(keys[left], other.keys[right]);
+              : right == other.keys.length ? -1 : keys[left].compareTo(other.keys[right]);
       mergedKeys[count] = order <= 0 ? keys[left] : other.keys[right];
       if (order <= 0) {
         mergedModes[count] |= exclusive[left++];
@@ -128,39 +121,43 @@ public final class LockRequest {
   }
 
   private static LockRequest chain(NamespacePath path, Mode last) {
-    int depth = path.depth();
-    String text = path.toString();
-    String[] keys = new String[depth + 1];
-    keys[0] = NamespacePath.ROOT.toString();
-    int end = 0;
-    for (int i = 1; i < depth; i++) {
-      end += 1 + path.component(i - 1).length();
-      keys[i] = text.substring(0, end);
-    }
-    keys[depth] = text;
-    boolean[] exclusive = new boolean[depth + 1];
-    exclusive[depth] = last == Mode.EXCLUSIVE;
+    LockKey[] keys = new LockKey[path.depth() + 1];
+    keys[0] = ROOT;
+    extend(keys, 0, path);
+    boolean[] exclusive = new boolean[keys.length];
+    exclusive[path.depth()] = last == Mode.EXCLUSIVE;
     return new LockRequest(keys, exclusive);
   }
 
-  /** Component by component: as text, but a slash is lower than any other character of a name. */
-  private static int compareKeys(String left, String right) {
-    boolean leftIsPath = left.charAt(0) == '/';
-    if (leftIsPath != (right.charAt(0) == '/')) {
-      return leftIsPath ? 1 : -1;
+  /** Fills in the path's keys below a depth. The index of a key is its depth. */
+  private static void extend(LockKey[] chain, int known, NamespacePath path) {
+    int end = 0;
+    for (int depth = 1; depth <= path.depth(); depth++) {
+      end += 1 + path.component(depth - 1).length();
+      if (depth > known) {
+        chain[depth] = chain[depth - 1].extendedTo(path.toString(), end);
+      }
     }
-    int common = Math.min(left.length(), right.length());
-    int at = 0;
-    while (at < common && left.charAt(at) == right.charAt(at)) {
-      at++;
+  }
+
+  /** In sorted order, a path adds only the keys that it does not share with the one before. */
+  private static LockRequest chains(List<NamespacePath> paths, Mode last) {
+    LockKey[] chain =
+        new LockKey[paths.stream().mapToInt(NamespacePath::depth).max().orElse(0) + 1];
+    chain[0] = ROOT;
+    List<LockKey> keys = new ArrayList<>(List.of(ROOT));
+    BitSet ends = new BitSet();
+    NamespacePath previous = NamespacePath.ROOT;
+    for (NamespacePath path : paths.stream().sorted().toList()) {
+      int shared = path.commonAncestor(previous).depth();
+      extend(chain, shared, path);
+      keys.addAll(Arrays.asList(chain).subList(shared + 1, path.depth() + 1));
+      ends.set(keys.size() - 1);
+      previous = path;
     }
-    if (at == common) {
-      return left.length() - right.length();
-    }
-    if (left.charAt(at) == '/' || right.charAt(at) == '/') {
-      return left.charAt(at) == '/' ? -1 : 1;
-    }
-    return NamespacePath.compareNames(left.substring(at, at + 1), right.substring(at, at + 1));
+    boolean[] exclusive = new boolean[keys.size()];
+    ends.stream().forEach(index -> exclusive[index] = last == Mode.EXCLUSIVE);
+    return new LockRequest(keys.toArray(LockKey[]::new), exclusive);
   }
 
   private static String nameKey(String name) {
@@ -177,7 +174,7 @@ public final class LockRequest {
 
   /** Whether this locks the path itself in this mode. An exclusive lock includes a shared one. */
   public boolean covers(NamespacePath path, Mode mode) {
-    int at = Arrays.binarySearch(keys, path.toString(), KEY_ORDER);
+    int at = Arrays.binarySearch(keys, LockKey.of(path.toString()));
     return at >= 0 && (mode == Mode.SHARED || exclusive[at]);
   }
 
@@ -186,8 +183,8 @@ public final class LockRequest {
     String text = path.toString();
     List<NamespacePath> paths = new ArrayList<>(0);
     for (int i = 0; i < keys.length; i++) {
-      if (exclusive[i] && (keys[i].startsWith(text) || text.startsWith(keys[i]))) {
-        NamespacePath locked = NamespacePath.of(keys[i]);
+      if (exclusive[i] && keys[i].sharesStartWith(text)) {
+        NamespacePath locked = NamespacePath.of(keys[i].toString());
         if (path.isPrefixOf(locked) || locked.isPrefixOf(path)) {
           paths.add(locked);
         }
@@ -196,8 +193,8 @@ public final class LockRequest {
     return paths;
   }
 
-  /** The key at this position, in readable form: a path, or {@code !} and a name. */
-  String key(int index) {
+  /** The key at this position: a path, or {@code !} and a name. */
+  LockKey key(int index) {
     return keys[index];
   }
 
@@ -230,7 +227,7 @@ public final class LockRequest {
   /** Whether the two cannot be held at the same time. */
   public boolean excludes(LockRequest other) {
     for (int i = 0; i < keys.length; i++) {
-      int j = Arrays.binarySearch(other.keys, keys[i], KEY_ORDER);
+      int j = Arrays.binarySearch(other.keys, keys[i]);
       if (j >= 0 && (exclusive[i] || other.exclusive[j])) {
         return true;
       }

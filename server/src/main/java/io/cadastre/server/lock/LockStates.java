@@ -24,8 +24,14 @@ final class LockStates {
   /** The ticket of a request that is not queued yet, and so comes after all waiters. */
   private static final long NEWEST = Long.MAX_VALUE;
 
+  /** The limit on calls bounds the memory of the requests with up to this many keys. */
+  private static final int SMALL_KEYS = 64;
+
+  /** The keys of all larger requests. A key that is waited for needs about 300 bytes. */
+  static final int MAX_LARGE_KEYS = 131_072;
+
   private final TimeSource time;
-  private final Map<String, KeyState> states = new HashMap<>();
+  private final Map<LockKey, KeyState> states = new HashMap<>();
   private final LinkedHashSet<Waiter> waiters = new LinkedHashSet<>();
 
   /** Empty except during a release. It is a field so that a release allocates less. */
@@ -34,6 +40,7 @@ final class LockStates {
   private LockedPaths newest;
   private int handles;
   private long locks;
+  private long largeKeys;
 
   LockStates(TimeSource time) {
     this.time = time;
@@ -67,7 +74,19 @@ final class LockStates {
     return -1;
   }
 
+  /** Whether the table has memory for a request. It always has for one. */
+  boolean hasRoom(LockRequest request) {
+    return largeKeys == 0
+        || largeKeys(request) == 0
+        || largeKeys + request.size() <= MAX_LARGE_KEYS;
+  }
+
+  private static int largeKeys(LockRequest request) {
+    return request.size() > SMALL_KEYS ? request.size() : 0;
+  }
+
   private void link(LockedPaths handle) {
+    largeKeys += largeKeys(handle.request());
     handle.next = newest;
     if (newest != null) {
       newest.previous = handle;
@@ -77,6 +96,7 @@ final class LockStates {
   }
 
   private void unlink(LockedPaths handle) {
+    largeKeys -= largeKeys(handle.request());
     if (handle.previous == null) {
       newest = handle.next;
     } else {
@@ -112,7 +132,7 @@ final class LockStates {
     return granted;
   }
 
-  private KeyState newState(String key) {
+  private KeyState newState(LockKey key) {
     KeyState state = new KeyState(key);
     states.put(key, state);
     return state;
@@ -131,6 +151,7 @@ final class LockStates {
       waiter.handle.states[i] = state;
     }
     waiters.add(waiter);
+    largeKeys += largeKeys(request);
   }
 
   boolean isWaiting(Waiter waiter) {
@@ -213,6 +234,7 @@ final class LockStates {
       wanted[i].remove(waiter, request.isExclusive(i));
     }
     waiters.remove(waiter);
+    largeKeys -= largeKeys(request);
   }
 
   /** In order of arrival; not a copy. */
@@ -251,5 +273,6 @@ final class LockStates {
     newest = null;
     handles = 0;
     locks = 0;
+    largeKeys = 0;
   }
 }

@@ -90,24 +90,31 @@ public class LockTable implements AutoCloseable {
    * future leaves the queue.
    *
    * <p>The future fails with a {@link MetadataException}, and nothing is held: LOCK_TIMEOUT if the
-   * deadline passes first, BUSY if too many requests are waiting, or NOT_LEADER if the table is
-   * closed.
+   * deadline passes first, BUSY if too many requests are waiting or too many keys are in use, or
+   * NOT_LEADER if the table is closed.
    *
    * @param deadlineNanos on the time source's monotonic clock; if it has passed, only locks that
    *     are free immediately are granted
    */
   public CompletableFuture<LockedPaths> acquire(LockRequest request, long deadlineNanos) {
-    return acquire(request, deadlineNanos, null);
+    return acquire(request, deadlineNanos, null, true);
   }
 
+  /**
+   * @param bounded false for a thread that waits, because the number of threads is its bound
+   */
   private CompletableFuture<LockedPaths> acquire(
-      LockRequest request, long deadlineNanos, Object owner) {
+      LockRequest request, long deadlineNanos, Object owner, boolean bounded) {
     LockedPaths handle = new LockedPaths(this, request, owner);
     KeyState[] found = new KeyState[request.size()];
     Waiter waiter;
     synchronized (mutex) {
       if (closed) {
         return CompletableFuture.failedFuture(LockErrors.notLeader(term));
+      }
+      if (bounded && !states.hasRoom(request)) {
+        refused++;
+        return CompletableFuture.failedFuture(LockErrors.tooManyKeys(LockStates.MAX_LARGE_KEYS));
       }
       int blockedOn = states.tryGrant(handle, found);
       if (blockedOn < 0) {
@@ -120,7 +127,8 @@ public class LockTable implements AutoCloseable {
       long now = time.nanoTime();
       if (now - deadlineNanos >= 0) {
         timedOut++;
-        return CompletableFuture.failedFuture(LockErrors.timeout(request.key(blockedOn), 0));
+        return CompletableFuture.failedFuture(
+            LockErrors.timeout(request.key(blockedOn).toString(), 0));
       }
       long patientUntil = now + settings.patience().toNanos();
       waiter = new Waiter(handle, waited++, now, deadlineNanos, patientUntil, blockedOn);
@@ -150,7 +158,7 @@ public class LockTable implements AutoCloseable {
   /** Also records the owner of the locks, for {@link #heldByOthers}. */
   public LockedPaths await(LockRequest request, long deadlineNanos, Object owner)
       throws InterruptedException, ExecutionException {
-    CompletableFuture<LockedPaths> asked = acquire(request, deadlineNanos, owner);
+    CompletableFuture<LockedPaths> asked = acquire(request, deadlineNanos, owner, false);
     try {
       return asked.get();
     } catch (InterruptedException e) {

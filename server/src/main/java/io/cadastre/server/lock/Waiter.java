@@ -50,6 +50,6 @@ final class Waiter {
   }
 
   String blockedOnKey() {
-    return request().key(blockedOn);
+    return request().key(blockedOn).toString();
   }
 }

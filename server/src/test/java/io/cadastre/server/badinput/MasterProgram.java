@@ -2,6 +2,7 @@ package io.cadastre.server.badinput;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cadastre.cli.Main;
 import io.cadastre.core.testing.Tool;
 import io.cadastre.core.testing.Waits;
 import io.cadastre.server.testing.Trees;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -87,8 +89,13 @@ public final class MasterProgram {
 
   /** Starts it; close what you get. */
   public Running start(String... arguments) throws IOException {
+    return start(Main.class, arguments);
+  }
+
+  /** Starts it through a class that passes its arguments on to {@link Main}. */
+  Running start(Class<?> main, String... arguments) throws IOException {
     List<String> command = java();
-    command.addAll(List.of("io.cadastre.cli.Main", "master", "start"));
+    command.addAll(List.of(main.getName(), "master", "start"));
     command.addAll(List.of(arguments));
     return new Running(command, work.resolve("run-" + runs++));
   }
@@ -109,6 +116,7 @@ public final class MasterProgram {
             "-XX:+UseSerialGC",
             "-XX:-UsePerfData",
             "-Xmx256m",
+            "-XX:+ExitOnOutOfMemoryError",
             "-Dfile.encoding=UTF-8",
             "-Duser.home=" + work,
             "-Dcadastre.logs.dir=" + work.resolve("logs"),
@@ -144,6 +152,11 @@ public final class MasterProgram {
       } finally {
         process.destroyForcibly();
       }
+    }
+
+    /** The CPU time of the process so far. */
+    Duration cpuTime() {
+      return process.info().totalCpuDuration().orElseThrow(() -> new AssertionError(said()));
     }
 
     boolean ended() {

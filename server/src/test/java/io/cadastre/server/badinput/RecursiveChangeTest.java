@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.server.testing.TestMaster;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -39,6 +40,26 @@ class RecursiveChangeTest {
     assertThat(listing).contains("drwx------", "-rw-------", " alice ", " lab ");
     assertThat(shell.run("fs", "chmod", "-R", "--json", "700", "/t/a/f").succeeds().out())
         .contains("\"changed\":true", "\"entries\":1", "\"failed\":0");
+  }
+
+  @Test
+  void anEntryThatARenameHasPushedPastThePathLimitIsReportedAndCanBeDeleted() {
+    String last = "/t/a" + ("/" + "n".repeat(200)).repeat(20) + "/" + "d".repeat(69);
+    shell.run("fs", "mkdir", "-p", last + "/x").succeeds();
+    shell.run("fs", "touch", "/t/z").succeeds();
+    shell.run("fs", "mv", "/t/a", "/t/a-old").succeeds();
+
+    for (String user : List.of("admin", "alice")) {
+      Said said =
+          user.equals("admin")
+              ? shell.run("fs", "chown", "-R", "alice", "/t")
+              : shell.run("fs", "chmod", "-R", "--user", user, "700", "/t");
+      assertThat(said.exit()).as(said.err()).isEqualTo(7);
+      assertThat(said.err()).contains("'" + "d".repeat(69) + "' is longer than 4096 bytes");
+    }
+    assertThat(shell.run("fs", "ls", "/t/z").succeeds().out()).contains("-rwx------", " alice ");
+    shell.run("fs", "count", "/t").succeeds();
+    shell.run("fs", "rm", "-R", "/t").succeeds();
   }
 
   @Test

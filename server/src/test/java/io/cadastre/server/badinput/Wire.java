@@ -88,7 +88,7 @@ final class Wire implements AutoCloseable {
 
   private static CallOptions options() {
     return CallOptions.DEFAULT
-        .withDeadlineAfter(30, TimeUnit.SECONDS)
+        .withDeadlineAfter(180, TimeUnit.SECONDS)
         .withMaxOutboundMessageSize(MAX_BYTES);
   }
 

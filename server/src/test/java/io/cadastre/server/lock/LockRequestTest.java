@@ -72,6 +72,28 @@ class LockRequestTest {
   }
 
   @Test
+  void manyPathsAreLockedAsEachOfThemIs() {
+    String[] names = {"a", "a-b", "b", "\uD83D\uDE00", "\uFFFD"};
+    Random random = new Random(1);
+    for (int round = 0; round < 500; round++) {
+      List<NamespacePath> paths = new ArrayList<>();
+      for (int i = random.nextInt(6); i >= 0; i--) {
+        NamespacePath path = NamespacePath.ROOT;
+        for (int depth = random.nextInt(4); depth > 0; depth--) {
+          path = path.child(names[random.nextInt(names.length)]);
+        }
+        paths.add(path);
+      }
+      LockRequest each =
+          paths.stream().map(LockRequest::forWrite).reduce(LockRequest::and).orElseThrow();
+      assertThat(LockRequest.forWrites(paths)).isEqualTo(each).hasSameHashCodeAs(each);
+      assertThat(read("/").withAllShared(paths))
+          .isEqualTo(
+              paths.stream().map(LockRequest::forRead).reduce(LockRequest::and).orElseThrow());
+    }
+  }
+
+  @Test
   void keysAreSortedAsPathsAreAndUnique() {
     String[] names = {"a", "a-b", "a.b", "a\u0001", "b", "\uFFFD", "\uD83D\uDE00", "\uD83D\uDE01"};
     Random random = new Random(20261121);
@@ -88,7 +110,7 @@ class LockRequestTest {
       }
       List<String> keys = new ArrayList<>();
       for (int i = 0; i < request.size(); i++) {
-        keys.add(request.key(i));
+        keys.add(request.key(i).toString());
       }
       assertThat(keys).containsExactlyElementsOf(expected.stream().map(Object::toString).toList());
       for (NamespacePath path : expected) {

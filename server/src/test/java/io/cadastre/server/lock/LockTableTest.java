@@ -35,6 +35,22 @@ class LockTableTest {
   }
 
   @Test
+  void onlyLargeRequestsAreRefusedWhileLargeOnesFillTheTable() {
+    LockRequest deep = read("/a".repeat(2_047));
+    List<LockedPaths> held = new ArrayList<>();
+    while (held.size() < LockStates.MAX_LARGE_KEYS / deep.size()) {
+      held.add(locks.hold(deep));
+    }
+    failureOf(locks.acquire(deep), ErrorCode.BUSY);
+    locks.hold(write("/b")).close();
+
+    held.remove(0).close();
+    held.add(locks.hold(deep));
+    held.forEach(LockedPaths::close);
+    locks.assertNothingIsLeft();
+  }
+
+  @Test
   void neighboursDoNotMeetAndTheSamePathDoes() {
     LockedPaths first = locks.hold(write("/a/x"));
     LockedPaths second = locks.hold(write("/a/y"));

@@ -10,8 +10,10 @@ import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.raft.JournalWriter;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.server.access.PathLists;
 import io.cadastre.server.access.Permissions;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.effects.ChangedPlaces;
@@ -21,8 +23,11 @@ import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.Plan;
 import io.cadastre.server.transaction.PlanContext;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -33,13 +38,17 @@ public final class InvalidateOperation implements Operation {
   private final List<NamespacePath> paths;
   private final boolean recursive;
 
+  /** A place that the caller may invalidate. */
+  private record Place(MountResolution target, Resolution found) {}
+
   public InvalidateOperation(Invalidate request) {
     int count = request.getPathsCount();
     if (count == 0 || count > FrameLimits.MAX_INVALIDATED_PATHS) {
       throw MetadataException.invalid(
           "paths", "expected 1 to " + FrameLimits.MAX_INVALIDATED_PATHS + " paths, got " + count);
     }
-    this.paths = request.getPathsList().stream().map(NamespacePath::of).toList();
+    PathLists.checkDepth(request.getPathsList());
+    this.paths = request.getPathsList().stream().map(NamespacePath::of).distinct().toList();
     this.recursive = request.getRecursive();
   }
 
@@ -56,11 +65,26 @@ public final class InvalidateOperation implements Operation {
 
   @Override
   public Plan plan(PlanContext context) {
-    Set<JournalRecord> records = new LinkedHashSet<>();
+    Map<NamespacePath, Place> places = new LinkedHashMap<>();
     for (NamespacePath path : paths) {
       for (MountResolution target : targets(context.view().mounts(), path)) {
-        NamespacePath at = target.isMountPoint() ? target.mount().path() : path;
-        records.addAll(records(context.view(), target, checkAccess(context, at)));
+        places.computeIfAbsent(
+            target.isMountPoint() ? target.mount().path() : path,
+            at -> new Place(target, checkAccess(context, at)));
+      }
+    }
+    Set<JournalRecord> records = new LinkedHashSet<>();
+    long bytes = 0;
+    for (Place place : places.values()) {
+      for (JournalRecord record : records(context.view(), place.target(), place.found())) {
+        bytes += records.add(record) ? record.getSerializedSize() : 0;
+      }
+      // In a bucket, each ancestor has a record, so the size is quadratic in a path's depth.
+      if (bytes > JournalWriter.MAX_OPERATION_BYTES) {
+        throw new MetadataException(
+                ErrorCode.TOO_LARGE,
+                "The paths are too long for one call; send fewer, or invalidate a directory above them")
+            .with("limit", JournalWriter.MAX_OPERATION_BYTES);
       }
     }
     return new Plan.Commit(List.copyOf(records), Done.newBuilder().setChanged(true).build());
@@ -87,15 +111,27 @@ public final class InvalidateOperation implements Operation {
   }
 
   /** Returns the path's resolution; that of the file above it, if there is one. */
-  private static Resolution checkAccess(PlanContext context, NamespacePath path) {
-    Resolution found =
-        context
-            .resolver()
-            .resolveUnlessBelowFile(context.view(), path, context.caller())
-            .orElse(null);
-    if (found == null) {
-      return checkAccess(context, path.parent());
+  private static Resolution resolve(PlanContext context, NamespacePath path) {
+    Resolution found = null;
+    // A binary search for the deepest ancestor that is not below a file.
+    for (int low = 0, high = path.depth(), depth = high; low <= high; depth = (low + high) / 2) {
+      Optional<Resolution> next =
+          context
+              .resolver()
+              .resolveUnlessBelowFile(context.view(), path.ancestor(depth), context.caller());
+      if (next.isPresent()) {
+        found = next.get();
+        low = depth + 1;
+      } else {
+        high = depth - 1;
+      }
     }
+    return found;
+  }
+
+  private static Resolution checkAccess(PlanContext context, NamespacePath wanted) {
+    Resolution found = resolve(context, wanted);
+    NamespacePath path = found.path();
     int depth = found.isDirectory() ? path.depth() : found.directories().size() - 1;
     InodeAccess directory =
         found.isDirectory()

@@ -10,6 +10,7 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.server.access.PathLists;
 import io.cadastre.server.access.PathResolver;
 import io.cadastre.server.effects.KeyLeases;
 import io.cadastre.server.lock.LockRequest;
@@ -36,6 +37,7 @@ public final class KeyWrites {
       throw MetadataException.invalid(
           "keys", "must have from 1 to " + KeyLimits.MAX_KEYS + " keys");
     }
+    PathLists.checkDepth(request.getKeysList());
     return request;
   }
 

@@ -43,10 +43,10 @@ final class NextEntries {
   private final Caller caller;
   private final List<NamespacePath> paths = new ArrayList<>();
   private String after;
-  private Closed closed;
+  private final List<Skipped> skipped = new ArrayList<>();
 
-  /** A directory that the caller may not list. */
-  record Closed(NamespacePath path, MetadataException refusal) {}
+  /** A directory that the caller may not list, or one of whose entries has too long a path. */
+  record Skipped(NamespacePath path, MetadataException refusal) {}
 
   NextEntries(Leadership leadership, PathResolver resolver, Caller caller) {
     this.leadership = leadership;
@@ -63,9 +63,8 @@ final class NextEntries {
     return Optional.ofNullable(after);
   }
 
-  /** The last directory that was processed, if its contents had to be skipped. */
-  Optional<Closed> closed() {
-    return Optional.ofNullable(closed);
+  List<Skipped> skipped() {
+    return skipped;
   }
 
   /**
@@ -88,7 +87,7 @@ final class NextEntries {
   }
 
   private void walk(AppliedView view, NamespacePath top, long topId, String last) {
-    boolean enters = mayEnter(view, below(top, last));
+    boolean enters = below(top, last).filter(path -> mayEnter(view, path)).isPresent();
     if (!enters && last.isEmpty()) {
       return;
     }
@@ -104,7 +103,12 @@ final class NextEntries {
       }
       walk.take(1);
       after = walk.position();
-      NamespacePath path = below(top, after);
+      NamespacePath path = below(top, after).orElse(null);
+      if (path == null) {
+        // The batch ends, so that the next walk does not enter it.
+        skipped.add(tooLong(top, after));
+        return;
+      }
       paths.add(path);
       if (view.mounts().resolve(path).isPresent()) {
         inStores++;
@@ -115,11 +119,29 @@ final class NextEntries {
     }
   }
 
-  private static NamespacePath below(NamespacePath top, String relative) {
+  /** Empty if the path is too long, which the rename of a directory can cause. */
+  private static Optional<NamespacePath> below(NamespacePath top, String relative) {
     if (relative.isEmpty()) {
-      return top;
+      return Optional.of(top);
     }
-    return NamespacePath.of(top.isRoot() ? "/" + relative : top + "/" + relative);
+    try {
+      return Optional.of(NamespacePath.of(top.isRoot() ? "/" + relative : top + "/" + relative));
+    } catch (MetadataException tooLong) {
+      return Optional.empty();
+    }
+  }
+
+  private static Skipped tooLong(NamespacePath top, String relative) {
+    int slash = relative.lastIndexOf('/');
+    return new Skipped(
+        below(top, relative.substring(0, Math.max(0, slash))).orElse(top),
+        new MetadataException(
+            ErrorCode.INVALID_PATH,
+            "The path of its entry '"
+                + relative.substring(slash + 1)
+                + "' is longer than "
+                + NamespacePath.MAX_PATH_BYTES
+                + " bytes. Give a directory above it a shorter name, and repeat the change"));
   }
 
   /**
@@ -138,7 +160,7 @@ final class NextEntries {
       }
       return true;
     } catch (MetadataException e) {
-      closed = new Closed(last, e);
+      skipped.add(new Skipped(last, e));
       return false;
     }
   }

@@ -335,10 +335,10 @@ final class TreeChangeRun {
     }
     NextEntries next = new NextEntries(leadership, parts.resolver(), caller);
     next.look(NamespacePath.of(task.getPath()), change);
-    next.closed().ifPresent(closed -> fail(closed.path(), closed.refusal()));
+    next.skipped().forEach(skipped -> fail(skipped.path(), skipped.refusal()));
     next.paths().forEach(path -> batch.add(first(path, false)));
     next.after().ifPresent(change::setAfter);
-    return !batch.isEmpty();
+    return next.after().isPresent();
   }
 
   /** The row with how far it is. */

@@ -32,6 +32,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What commands send to a master, and how they show its answers. */
 final class ClusterCommandsTest {
@@ -249,9 +251,10 @@ final class ClusterCommandsTest {
 
   // ---- Changes
 
-  @Test
-  void mkdirSendsItsOptions() {
-    Result result = cli.run("fs", "mkdir", "-p", "--mode", "750", "/a/b/");
+  @ParameterizedTest
+  @ValueSource(strings = {"-m", "--mode"})
+  void mkdirSendsItsOptions(String modeOption) {
+    Result result = cli.run("fs", "mkdir", "-p", modeOption, "750", "/a/b/");
 
     assertThat(result).isEqualTo(new Result(0, "", ""));
     var request = master.onlyCall().getCreateDirectory();

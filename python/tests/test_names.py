@@ -98,6 +98,18 @@ def test_store_files_gives_uris_and_sizes(fs: CadastreFileSystem, place: Place) 
         fs.store_files(place.path + "/nothing")
 
 
+@pytest.mark.engines
+def test_the_manuals_polars_example_has_partitions_and_no_unfinished_files(fs: CadastreFileSystem, local: Place) -> None:
+    polars = pytest.importorskip("polars")
+    for number, directory in enumerate(["day=1", "day=2", "_temporary/0/_temporary/attempt_0/day=2", ".spark-staging-0/day=2"]):
+        polars.DataFrame({"id": [number]}).write_parquet(f"{local.store_path}/{directory}/a.parquet", mkdir=True)
+    page = (Path(__file__).resolve().parents[2] / "docs/clients/python.md").read_text()
+    *steps, query = page.split("import polars")[1].split("```")[0].replace("/lake/events", local.path).splitlines()
+    names = {"fs": fs, "polars": polars}
+    exec("\n".join(steps), names)
+    assert sorted(eval(query, names).select("day", "id").rows()) == [(1, 0), (2, 1)]
+
+
 def test_mkdir_without_parents_accepts_an_existing_directory_if_told_to(fs: CadastreFileSystem, local: Place) -> None:
     fs.mkdir(local.path, create_parents=False, exist_ok=True)
     fs.touch(local.path + "/a")

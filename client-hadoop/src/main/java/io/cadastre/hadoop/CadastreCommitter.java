@@ -1,5 +1,6 @@
 package io.cadastre.hadoop;
 
+import io.cadastre.hadoop.commit.DynamicOverwrite;
 import io.cadastre.hadoop.commit.Job;
 import io.cadastre.hadoop.write.ForFiles;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import org.apache.hadoop.mapreduce.JobStatus;
 import org.apache.hadoop.mapreduce.TaskAttemptContext;
 import org.apache.hadoop.mapreduce.TaskAttemptID;
 import org.apache.hadoop.mapreduce.lib.output.FileOutputCommitter;
+import org.apache.hadoop.mapreduce.lib.output.FileOutputFormat;
 
 /**
  * Commits the output of a Spark or MapReduce job to a mounted S3 bucket without a rename. Tasks
@@ -23,9 +25,6 @@ import org.apache.hadoop.mapreduce.lib.output.FileOutputCommitter;
  * directory to its tasks, only for a {@link FileOutputCommitter}.
  */
 public final class CadastreCommitter extends FileOutputCommitter {
-  /** Spark's own job ids are not unique. */
-  private static final String SPARK_JOB = "spark.sql.sources.writeJobUUID";
-
   private static final String APPLICATION_ATTEMPT = "mapreduce.job.application.attempt.id";
 
   private final TaskAttemptID attempt;
@@ -43,31 +42,44 @@ public final class CadastreCommitter extends FileOutputCommitter {
   }
 
   private Optional<Job> jobOf(JobContext context, int applicationAttempt) throws IOException {
-    Configuration configuration = context.getConfiguration();
+    Optional<CadastreFileSystem> files = filesOf(context);
+    String id = idOf(context, applicationAttempt);
+    return files.isPresent()
+        ? files.get().job(context.getConfiguration(), id, getOutputPath())
+        : Optional.empty();
+  }
+
+  private static String idOf(JobContext context, int applicationAttempt) {
+    return context.getJobID() + "_" + applicationAttempt;
+  }
+
+  /** Empty if the output is not in a cluster. */
+  private Optional<CadastreFileSystem> filesOf(JobContext context) throws IOException {
     FileSystem files =
-        getOutputPath() == null ? null : getOutputPath().getFileSystem(configuration);
-    String id = configuration.getTrimmed(SPARK_JOB, context.getJobID() + "_" + applicationAttempt);
+        getOutputPath() == null ? null : getOutputPath().getFileSystem(context.getConfiguration());
     return files instanceof CadastreFileSystem
-        ? ((CadastreFileSystem) files).job(configuration, id, getOutputPath())
+        ? Optional.of((CadastreFileSystem) files)
         : Optional.empty();
   }
 
   @Override
   public void setupJob(JobContext context) throws IOException {
+    DynamicOverwrite.checkOutput(FileOutputFormat.getOutputPath(context), getOutputPath());
     if (job == null) {
       super.setupJob(context);
       return;
     }
     Configuration configuration = context.getConfiguration();
+    int applicationAttempt = configuration.getInt(APPLICATION_ATTEMPT, 0);
     // A restarted MapReduce application runs all tasks again.
-    for (int earlier = 1; earlier < configuration.getInt(APPLICATION_ATTEMPT, 0); earlier++) {
+    for (int earlier = 1; earlier < applicationAttempt; earlier++) {
       Optional<Job> dead = jobOf(context, earlier);
       if (dead.isPresent()) {
         dead.get().abort();
       }
     }
     getOutputPath().getFileSystem(configuration).mkdirs(getOutputPath(), new ForFiles());
-    job.begin();
+    job.begin(idOf(context, applicationAttempt));
   }
 
   @Override
@@ -88,7 +100,12 @@ public final class CadastreCommitter extends FileOutputCommitter {
 
   @Override
   public boolean needsTaskCommit(TaskAttemptContext context, Path attemptPath) throws IOException {
-    return job != null || super.needsTaskCommit(context, attemptPath);
+    if (job == null) {
+      return super.needsTaskCommit(context, attemptPath);
+    }
+    // An attempt without files also replaces an earlier one.
+    job.prepareTask(context.getTaskAttemptID());
+    return true;
   }
 
   @Override
@@ -115,6 +132,12 @@ public final class CadastreCommitter extends FileOutputCommitter {
       super.commitJob(context);
     } else {
       job.commit(() -> markSuccess(context.getConfiguration()));
+    }
+    if (DynamicOverwrite.isStaging(getOutputPath())) {
+      Optional<CadastreFileSystem> files = filesOf(context);
+      if (files.isPresent()) {
+        files.get().beginOverwrite(getOutputPath());
+      }
     }
   }
 

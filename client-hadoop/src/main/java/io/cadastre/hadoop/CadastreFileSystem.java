@@ -1,5 +1,6 @@
 package io.cadastre.hadoop;
 
+import io.cadastre.hadoop.commit.DynamicOverwrite;
 import io.cadastre.hadoop.commit.Job;
 import io.cadastre.hadoop.config.NamedClusters;
 import io.cadastre.hadoop.config.Settings;
@@ -273,6 +274,11 @@ public final class CadastreFileSystem extends FileSystem {
     return call(output, name -> Job.of(cluster, stores, configuration, id, qualified(output)));
   }
 
+  /** See {@link DynamicOverwrite#begin}. */
+  void beginOverwrite(Path staging) throws IOException {
+    DynamicOverwrite.begin(this, cluster, stores, qualified(staging));
+  }
+
   List<Job> unfinishedJobs(Configuration configuration) throws IOException {
     return Job.unfinished(cluster, stores, configuration);
   }
@@ -334,6 +340,11 @@ public final class CadastreFileSystem extends FileSystem {
       Copies.afterStatusOfDirectory(side, qualified(path));
     }
     return entry.status(root);
+  }
+
+  @Override
+  public boolean exists(Path path) throws IOException {
+    return DynamicOverwrite.step(qualified(path).toUri().getPath(), () -> super.exists(path));
   }
 
   private Entry requestedStatus(String path) throws IOException {
@@ -581,6 +592,11 @@ public final class CadastreFileSystem extends FileSystem {
 
   @Override
   public boolean mkdirs(Path path, FsPermission permission) throws IOException {
+    return DynamicOverwrite.step(
+        qualified(path).toUri().getPath(), () -> createDirectories(path, permission));
+  }
+
+  private boolean createDirectories(Path path, FsPermission permission) throws IOException {
     FsPermission mode = masked(permission == null ? FsPermission.getDirDefault() : permission);
     boolean forFiles = permission instanceof ForFiles;
     call(
@@ -602,6 +618,11 @@ public final class CadastreFileSystem extends FileSystem {
 
   @Override
   public boolean delete(Path path, boolean recursive) throws IOException {
+    return DynamicOverwrite.step(
+        qualified(path).toUri().getPath(), () -> deleteIfPresent(path, recursive));
+  }
+
+  private boolean deleteIfPresent(Path path, boolean recursive) throws IOException {
     if (makeQualified(path).isRoot()) {
       return refuseToDeleteRoot(path, recursive);
     }
@@ -644,12 +665,18 @@ public final class CadastreFileSystem extends FileSystem {
 
   /**
    * Renames as HDFS does: an existing directory receives the source, and an impossible rename
-   * returns false.
+   * returns false. So does the rename of a staged partition to an existing one, which would
+   * otherwise keep its old rows.
    */
   @Override
   public boolean rename(Path source, Path destination) throws IOException {
     String from = name(source);
     String to = name(destination);
+    return DynamicOverwrite.rename(from, to, () -> renameIfPossible(source, from, destination, to));
+  }
+
+  private boolean renameIfPossible(Path source, String from, Path destination, String to)
+      throws IOException {
     String base = from.substring(from.lastIndexOf('/'));
     if (from.equals("/")) {
       return false;
@@ -664,7 +691,9 @@ public final class CadastreFileSystem extends FileSystem {
     } catch (FileNotFoundException | ParentNotDirectoryException e) {
       return false;
     } catch (FileAlreadyExistsException e) {
-      return find(destination, cluster::status).isDirectory() && moveInto(from, to + base);
+      return !DynamicOverwrite.leavesStaging(from, to)
+          && find(destination, cluster::status).isDirectory()
+          && moveInto(from, to + base);
     } catch (Refusal e) {
       if (e.is("MOUNT_INSIDE") && cluster.mounts().hasMountAtOrBelow(to)) {
         return moveInto(from, to + base);

@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.hadoop.fs.FileAlreadyExistsException;
 import org.apache.hadoop.fs.ParentNotDirectoryException;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.util.functional.FunctionRaisingIOE;
 
 /**
@@ -34,6 +35,7 @@ final class Attempt {
   private final JobDirectory job;
   private final Uploader uploader;
   private final int partBytes;
+  private final FsPermission umask;
   private final Semaphore room = new Semaphore(Parallel.MAX_REQUESTS);
   private final AtomicInteger started = new AtomicInteger();
 
@@ -43,11 +45,12 @@ final class Attempt {
   private final NavigableSet<String> directories = new TreeSet<>();
   private volatile Throwable failure;
 
-  Attempt(String id, JobDirectory job, Uploader uploader, int partBytes) {
+  Attempt(String id, JobDirectory job, Uploader uploader, int partBytes, FsPermission umask) {
     this.id = id;
     this.job = job;
     this.uploader = uploader;
     this.partBytes = partBytes;
+    this.umask = umask;
   }
 
   /** The name of an attempt within this JVM, and of its work directory. */
@@ -62,6 +65,10 @@ final class Attempt {
   /** Returns the attempt that runs under this one's key. */
   Attempt register() {
     return RUNNING.computeIfAbsent(key(job, id), key -> this);
+  }
+
+  FsPermission umask() {
+    return umask;
   }
 
   Path workPath() {
@@ -175,7 +182,7 @@ final class Attempt {
   }
 
   /** Waits for the uploads, and offers them as the output of the task. */
-  void commit(String task) throws IOException {
+  void commit(String task, int turn) throws IOException {
     List<UploadStream> streams;
     List<String> empty = new ArrayList<>();
     synchronized (this) {
@@ -186,9 +193,7 @@ final class Attempt {
     for (UploadStream stream : streams) {
       uploads.add(stream.finished());
     }
-    if (!uploads.isEmpty() || !empty.isEmpty()) {
-      job.claim(task, id, new Manifest(uploads, empty));
-    }
+    job.claim(task, turn, id, new Manifest(uploads, empty));
     RUNNING.remove(key(job, id));
   }
 

@@ -95,10 +95,17 @@ public final class AttemptFileSystem extends FileSystem {
     return true;
   }
 
-  /** All output gets the mode of the job's umask, which must not open a private file. */
-  private void checkMode(Path path, FsPermission wanted, FsPermission usual) throws IOException {
-    FsPermission umask = FsPermission.getUMask(getConf());
-    if (wanted != null && (usual.applyUMask(umask).toShort() & ~wanted.toShort() & 0666) != 0) {
+  /**
+   * All output gets the mode of the job's umask, which must not open a private file. Hadoop applies
+   * the umask of this object, which is that of the JVM's first job.
+   */
+  private static void checkMode(Path path, FsPermission wanted, FsPermission usual)
+      throws IOException {
+    if (wanted == null) {
+      return;
+    }
+    FsPermission unmasked = wanted.getUnmasked() == null ? wanted : wanted.getUnmasked();
+    if ((usual.applyUMask(attemptOf(path).umask()).toShort() & ~unmasked.toShort() & 0666) != 0) {
       throw unsupported("choose the mode of", path);
     }
   }

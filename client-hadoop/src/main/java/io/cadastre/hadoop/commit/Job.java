@@ -10,8 +10,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.Collectors;
@@ -31,12 +33,18 @@ public final class Job {
   /** The characters of the output's hash in a job's name. One job can have several outputs. */
   private static final int HASH_CHARS = 8;
 
+  /** Spark's own job ids are not unique. */
+  private static final String SPARK_JOB = "spark.sql.sources.writeJobUUID";
+
   private final Cluster cluster;
   private final Configuration configuration;
   private final JobDirectory directory;
   private final String output;
   private final Path place;
   private final Stores stores;
+
+  /** See {@link #prepareTask}. */
+  private final Map<TaskAttemptID, Integer> turns = new ConcurrentHashMap<>();
 
   private Job(
       Cluster cluster,
@@ -57,20 +65,24 @@ public final class Job {
    * Returns empty if the output needs the default committer, because its store has no multipart
    * uploads. A job that has begun with this committer keeps it, and keeps its store.
    *
-   * @param id the same for the driver and all tasks
+   * @param id the engine's id of the job, which Spark's UUID replaces
    * @param output a qualified path
    */
   public static Optional<Job> of(
       Cluster cluster, Stores stores, Configuration configuration, String id, Path output)
       throws IOException {
     String path = output.toUri().getPath();
-    String name =
-        id.replaceAll("[^A-Za-z0-9_-]", "_")
-            + "-"
-            + MD5Hash.digest(path).toString().substring(0, HASH_CHARS);
-    JobDirectory directory =
-        new JobDirectory(cluster, Settings.committerDirectory(configuration), name, State.RUNNING);
+    String uuid = configuration.getTrimmed(SPARK_JOB);
+    String suffix = "-" + MD5Hash.digest(path).toString().substring(0, HASH_CHARS);
+    String name = (uuid == null ? id : uuid).replaceAll("[^A-Za-z0-9_-]", "_") + suffix;
+    String root = Settings.committerDirectory(configuration);
+    JobDirectory directory = new JobDirectory(cluster, root, name, State.RUNNING);
     Optional<Entry> begun = directory.status();
+    if (!begun.isPresent() && uuid == null) {
+      // In Spark's saveAsNewAPIHadoopDataset, only the driver has the UUID.
+      directory = JobDirectory.withId(cluster, root, suffix, id).orElse(directory);
+      begun = directory.status();
+    }
     if (begun.isPresent()) {
       return Optional.of(begun(cluster, stores, configuration, directory, begun.get()));
     }
@@ -142,8 +154,12 @@ public final class Job {
     return new Publication(cluster, uploader, output, FsPermission.getUMask(configuration));
   }
 
-  /** Begins the job. Its output directory must exist. */
-  public void begin() throws IOException {
+  /**
+   * Begins the job. Its output directory must exist.
+   *
+   * @param id the engine's id of the job, as its tasks have it
+   */
+  public void begin(String id) throws IOException {
     // A wrong setting or a missing right must not fail the job only after its work.
     Settings.committerPartBytes(configuration);
     cluster.access(output, FsAction.WRITE_EXECUTE);
@@ -155,7 +171,7 @@ public final class Job {
               + root
               + " is in a mount; choose a path outside all mounts");
     }
-    directory.create(output, place.toString(), uploader().endpoint());
+    directory.create(id, output, place.toString(), uploader().endpoint());
   }
 
   /** Spark gives the attempts of one task different job ids, so a name leaves that part out. */
@@ -183,19 +199,39 @@ public final class Job {
                     idOf(attempt),
                     directory,
                     uploader(),
-                    Settings.committerPartBytes(configuration))
+                    Settings.committerPartBytes(configuration),
+                    FsPermission.getUMask(configuration))
                 .register()
                 .workPath();
     // Fills Hadoop's cache, in which a writer with another configuration finds the file system.
     return work.getFileSystem(configuration).makeQualified(work);
   }
 
+  /**
+   * Notes how many attempts of the task have committed. The attempt's own commit then replaces the
+   * last of those, and fails if another has committed in between.
+   *
+   * <p>The engine calls this before it permits the commit, and permits the next attempt only once
+   * it has given this one up. So the attempt that the engine accepts is the task's output, even if
+   * a lost one commits later, and whichever of them has the higher number.
+   */
+  public void prepareTask(TaskAttemptID attempt) throws IOException {
+    if (!turns.containsKey(attempt)) {
+      turns.putIfAbsent(attempt, directory.turnOf(taskOf(attempt), idOf(attempt)));
+    }
+  }
+
   public void commitTask(TaskAttemptID attempt) throws IOException {
+    prepareTask(attempt);
+    String task = taskOf(attempt);
+    int turn = turns.get(attempt);
     Optional<Attempt> running = running(attempt);
     if (running.isPresent()) {
-      running.get().commit(taskOf(attempt));
-    } else if (directory.hasUnclaimedUpload(taskOf(attempt), idOf(attempt))) {
+      running.get().commit(task, turn);
+    } else if (directory.hasUnclaimedUpload(task, turn, idOf(attempt))) {
       throw new IOException(attempt + " was aborted, or has written its files in another process");
+    } else {
+      directory.claim(task, turn, idOf(attempt), Manifest.EMPTY);
     }
   }
 

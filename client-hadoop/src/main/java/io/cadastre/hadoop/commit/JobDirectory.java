@@ -28,6 +28,7 @@ import org.apache.hadoop.fs.permission.FsAction;
  * <ul>
  *   <li>{@code upload.ATTEMPT.N}: an upload that has started
  *   <li>{@code task.TASK}: the manifest of the first attempt that has committed
+ *   <li>{@code task.TASK.TURN}: that of each later one, from 1. The last is the task's output.
  *   <li>{@code more.ATTEMPT.N}: the rest of a long manifest
  * </ul>
  *
@@ -39,6 +40,7 @@ public final class JobDirectory {
   private static final String TASK = "task.";
   private static final String MORE = "more.";
 
+  private static final String ID = "user.id";
   private static final String OUTPUT = "user.output";
   private static final String STORE = "user.store";
   private static final String ENDPOINT = "user.endpoint";
@@ -90,6 +92,31 @@ public final class JobDirectory {
       }
     }
     return jobs;
+  }
+
+  /**
+   * The running job with this id of its engine.
+   *
+   * @param suffix the end of the job's name, which stands for its output
+   */
+  static Optional<JobDirectory> withId(Cluster cluster, String root, String suffix, String id)
+      throws IOException {
+    List<JobDirectory> found = new ArrayList<>();
+    for (JobDirectory job : all(cluster, root)) {
+      if (job.state == State.RUNNING && job.name.endsWith(suffix) && has(job.status(), ID, id)) {
+        found.add(job);
+      }
+    }
+    if (found.size() > 1) {
+      throw new IOException("Several running jobs have the id " + id + " and the same output");
+    }
+    return found.stream().findFirst();
+  }
+
+  private static boolean has(Optional<Entry> entry, String xattr, String value) throws IOException {
+    return entry.isPresent()
+        && entry.get().xattrs().containsKey(xattr)
+        && text(entry.get(), xattr).equals(value);
   }
 
   private static List<String> names(Cluster cluster, String directory) throws IOException {
@@ -178,8 +205,9 @@ public final class JobDirectory {
     return new String(Base64.getDecoder().decode(value), StandardCharsets.UTF_8);
   }
 
-  void create(String output, String storeUri, String endpoint) throws IOException {
+  void create(String id, String output, String storeUri, String endpoint) throws IOException {
     Map<String, String> xattrs = new HashMap<>();
+    xattrs.put(ID, id);
     xattrs.put(OUTPUT, output);
     xattrs.put(STORE, storeUri);
     xattrs.put(ENDPOINT, endpoint);
@@ -238,8 +266,26 @@ public final class JobDirectory {
         new Manifest(Collections.singletonList(upload), Collections.emptyList()).encode());
   }
 
-  /** Makes this the output of a task, unless another attempt has committed first. */
-  void claim(String task, String attempt, Manifest manifest) throws IOException {
+  private static String claimOf(String task, int turn) {
+    return TASK + task + (turn == 0 ? "" : "." + turn);
+  }
+
+  private Optional<Entry> entry(String entry) throws IOException {
+    return find(cluster, path() + "/" + entry);
+  }
+
+  /** The turn in which an attempt has committed, or else the first free one. */
+  int turnOf(String task, String attempt) throws IOException {
+    for (int turn = 0; ; turn++) {
+      Optional<Entry> claim = entry(claimOf(task, turn));
+      if (!claim.isPresent() || has(claim, ATTEMPT, attempt)) {
+        return turn;
+      }
+    }
+  }
+
+  /** Makes this the output of a task. Fails if another attempt has taken the turn. */
+  void claim(String task, int turn, String attempt, Manifest manifest) throws IOException {
     String text = manifest.encode();
     List<String> chunks = new ArrayList<>();
     for (int start = 0; start < text.length(); start += CHUNK_CHARS) {
@@ -252,13 +298,21 @@ public final class JobDirectory {
     xattrs.put(ATTEMPT, attempt);
     xattrs.put(CHUNKS, String.valueOf(chunks.size()));
     xattrs.put(DATA, chunks.get(0));
-    add(TASK + task, xattrs);
+    if (!add(claimOf(task, turn), xattrs)) {
+      Optional<Entry> taken = entry(claimOf(task, turn));
+      // An attempt may commit again, also through another of its committers, which has no files.
+      if (!has(taken, ATTEMPT, attempt)
+          || !(manifest.isEmpty() || has(taken, DATA, chunks.get(0)))) {
+        throw new IOException(
+            "Another attempt of the task " + task + " has committed while this one was waiting");
+      }
+    }
   }
 
-  /** Whether an attempt has started an upload, although its task has no output. */
-  boolean hasUnclaimedUpload(String task, String attempt) throws IOException {
-    return find(cluster, path() + "/" + UPLOAD + uploadId(attempt, 0)).isPresent()
-        && !find(cluster, path() + "/" + TASK + task).isPresent();
+  /** Whether an attempt has started an upload, but has not committed. */
+  boolean hasUnclaimedUpload(String task, int turn, String attempt) throws IOException {
+    return entry(UPLOAD + uploadId(attempt, 0)).isPresent()
+        && !has(entry(claimOf(task, turn)), ATTEMPT, attempt);
   }
 
   /** Empty if the job has left this state. */
@@ -283,10 +337,13 @@ public final class JobDirectory {
   /** The output of all tasks. */
   Manifest committed() throws IOException {
     Manifest all = new Manifest(new ArrayList<>(), new ArrayList<>());
+    Map<String, Integer> turns = new HashMap<>();
+    entries(TASK).forEach(claim -> turns.merge(claim.split("[.]", -1)[1], 1, Integer::sum));
     Parallel.each(
-        entries(TASK),
+        new ArrayList<>(turns.keySet()),
         task -> {
-          Manifest manifest = manifestOf(cluster.status(path() + "/" + task));
+          Manifest manifest =
+              manifestOf(cluster.status(path() + "/" + claimOf(task, turns.get(task) - 1)));
           synchronized (all) {
             all.uploads.addAll(manifest.uploads);
             all.directories.addAll(manifest.directories);

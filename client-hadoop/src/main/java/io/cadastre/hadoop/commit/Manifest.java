@@ -9,6 +9,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
@@ -18,6 +19,8 @@ final class Manifest {
   /** A later client must read this format, because it may abort the jobs of this one. */
   private static final int FORMAT = 1;
 
+  static final Manifest EMPTY = new Manifest(Collections.emptyList(), Collections.emptyList());
+
   final List<Upload> uploads;
 
   /** Those without a file, relative to the job's output. */
@@ -26,6 +29,10 @@ final class Manifest {
   Manifest(List<Upload> uploads, List<String> directories) {
     this.uploads = uploads;
     this.directories = directories;
+  }
+
+  boolean isEmpty() {
+    return uploads.isEmpty() && directories.isEmpty();
   }
 
   String encode() throws IOException {

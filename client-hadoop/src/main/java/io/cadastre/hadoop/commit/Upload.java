@@ -20,7 +20,7 @@ final class Upload {
   /** Empty until the file is closed, as is the ETag. */
   final List<byte[]> parts;
 
-  /** What S3 gives the completed object, unless it encrypts that with a key from KMS. */
+  /** What S3 gives the completed object; empty if that is unknown. */
   final String etag;
 
   Upload(String id, String name, byte[] handle) {

@@ -3,12 +3,10 @@ package io.cadastre.hadoop.commit;
 import io.cadastre.hadoop.config.Settings;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.apache.hadoop.io.MD5Hash;
 import org.apache.hadoop.util.functional.FutureIO;
 
 /**
@@ -24,9 +22,6 @@ final class UploadStream extends OutputStream {
   private final String name;
   private final int partBytes;
   private final List<CompletableFuture<byte[]>> parts = new ArrayList<>();
-
-  /** The digests of the parts, from which S3 computes the ETag. */
-  private final List<byte[]> digests = new ArrayList<>();
 
   private CompletableFuture<Upload> upload;
   private byte[] buffer = new byte[FIRST_BUFFER_BYTES];
@@ -93,7 +88,6 @@ final class UploadStream extends OutputStream {
     }
     byte[] bytes = buffer;
     int count = buffered;
-    digests.add(MD5Hash.digest(bytes, 0, count).getDigest());
     attempt.awaitRoom(bytes.length);
     if (upload == null) {
       upload = attempt.start(name);
@@ -123,8 +117,6 @@ final class UploadStream extends OutputStream {
       throw new IOException("The task has not written and closed its file " + name);
     }
     List<byte[]> handles = Parallel.results(parts);
-    MessageDigest all = MD5Hash.getDigester();
-    digests.forEach(all::update);
-    return upload.join().withParts(handles, new MD5Hash(all.digest()) + "-" + handles.size());
+    return upload.join().withParts(handles, Uploader.etagOf(handles));
   }
 }

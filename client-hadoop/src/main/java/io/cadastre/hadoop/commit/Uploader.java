@@ -2,12 +2,15 @@ package io.cadastre.hadoop.commit;
 
 import io.cadastre.hadoop.store.Stores;
 import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
+import java.security.MessageDigest;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Future;
@@ -21,6 +24,7 @@ import org.apache.hadoop.fs.MultipartUploader;
 import org.apache.hadoop.fs.PartHandle;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.UploadHandle;
+import org.apache.hadoop.io.MD5Hash;
 import org.apache.hadoop.util.functional.FutureIO;
 
 /** The multipart uploads below one directory of a bucket, through s3a. Thread-safe; blocks. */
@@ -33,6 +37,9 @@ final class Uploader {
           .orElseThrow(() -> new NoSuchMethodError("MultipartUploader.putPart"));
 
   private static final int PARAMETERS_WITH_LAST_PART = 6;
+
+  /** Begins a part's handle; see {@code S3AMultipartUploader.PartHandlePayload}. */
+  private static final String PART_HEADER = "S3A-part01";
 
   private final FileSystem store;
   private final Path directory;
@@ -91,6 +98,33 @@ final class Uploader {
     } catch (IllegalAccessException e) {
       throw new IllegalStateException(e);
     }
+  }
+
+  /**
+   * The ETag of an object with these parts: the MD5 of the parts' ETags. Those differ from the MD5
+   * of the bytes if the store encrypts them, so they come from s3a's handles. Empty if a handle or
+   * an ETag has another form.
+   */
+  static String etagOf(List<byte[]> parts) {
+    MessageDigest all = MD5Hash.getDigester();
+    for (byte[] part : parts) {
+      try (DataInputStream handle = new DataInputStream(new ByteArrayInputStream(part))) {
+        if (!handle.readUTF().equals(PART_HEADER)) {
+          return "";
+        }
+        handle.readUTF(); // The path
+        handle.readUTF(); // The upload's id
+        handle.skipBytes(Integer.BYTES + Long.BYTES); // The part's number and length
+        String etag = handle.readUTF().replace("\"", "");
+        if (!etag.matches("\\p{XDigit}{32}")) {
+          return "";
+        }
+        all.update(new MD5Hash(etag).getDigest());
+      } catch (IOException e) {
+        return "";
+      }
+    }
+    return new MD5Hash(all.digest()) + "-" + parts.size();
   }
 
   /** Publishes the object. */

@@ -203,7 +203,17 @@ public final class Cluster {
 
   /** The status of an entry on which the caller has these rights; otherwise a refusal. */
   public Entry access(String path, FsAction rights) throws IOException {
+    return access(reading(path), rights);
+  }
+
+  /** Like {@link #access}, for an entry that the caller has just synced. */
+  public Entry knownAccess(String path, FsAction rights) throws IOException {
     Map<String, String> parameters = reading(path);
+    parameters.put("sync-interval", "-1");
+    return access(parameters, rights);
+  }
+
+  private Entry access(Map<String, String> parameters, FsAction rights) throws IOException {
     parameters.put("access", rights.SYMBOL);
     return new Entry(masters.get("/v1/status", parameters), kinds);
   }
@@ -298,6 +308,13 @@ public final class Cluster {
     return (String) masters.get("/v1/whoami", Collections.emptyMap()).get("user");
   }
 
+  /** Whether the caller has the rights of one of these users, as that user or as a superuser. */
+  public boolean isOneOf(String... users) throws IOException {
+    Map<String, Object> caller = masters.get("/v1/whoami", Collections.emptyMap());
+    return Boolean.TRUE.equals(caller.get("superuser"))
+        || Arrays.asList(users).contains((String) caller.get("user"));
+  }
+
   /** Renames over any file that the store has at the destination, in one change. */
   public void replace(String source, String destination) throws IOException {
     for (int attempt = 1; ; attempt++) {
@@ -343,7 +360,14 @@ public final class Cluster {
    * Lists a directory at one state. The caller has seen nothing yet, so a broken listing restarts.
    */
   public List<ListedEntry> listAll(String path) throws IOException {
-    return listAll(path, listing(path, false, null));
+    return listAll(path, listing(path, false, null), skipped::check);
+  }
+
+  /** Like {@link #listAll}, whatever the sync interval. Fails if the listing skips any entry. */
+  public List<ListedEntry> listCompletely(String path) throws IOException {
+    Map<String, String> parameters = reading(path);
+    parameters.put("sync-interval", "0");
+    return listAll(path, parameters, SkippedEntries::refuse);
   }
 
   /**
@@ -352,11 +376,11 @@ public final class Cluster {
   public List<ListedEntry> listMatching(String path, String pattern) throws IOException {
     Map<String, String> parameters = reading(path);
     parameters.put("pattern", pattern);
-    return listAll(path, parameters);
+    return listAll(path, parameters, skipped::check);
   }
 
-  private List<ListedEntry> listAll(String path, Map<String, String> parameters)
-      throws IOException {
+  private List<ListedEntry> listAll(
+      String path, Map<String, String> parameters, SkippedEntries.Check check) throws IOException {
     List<ListedEntry> entries = new ArrayList<>();
     Map<String, Object> lastLine =
         masters.lines(
@@ -372,7 +396,7 @@ public final class Cluster {
                 return listed.lastLine();
               }
             });
-    skipped.check(path, lastLine);
+    check.check(path, lastLine);
     return entries;
   }
 

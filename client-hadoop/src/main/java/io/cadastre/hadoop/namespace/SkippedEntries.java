@@ -12,6 +12,11 @@ import org.apache.hadoop.conf.Configuration;
 final class SkippedEntries {
   private final boolean allowed;
 
+  /** {@link #check} or {@link #refuse}. */
+  interface Check {
+    void check(String path, Map<String, Object> response) throws IOException;
+  }
+
   SkippedEntries(Configuration configuration) throws IOException {
     allowed = Settings.allowsSkipped(configuration);
   }
@@ -29,6 +34,18 @@ final class SkippedEntries {
               + ". Correct the entries in the store and sync it, or set "
               + Settings.ALLOW_SKIPPED
               + "=true");
+    }
+  }
+
+  /** For a caller that is going to delete the path, which no setting would allow. */
+  static void refuse(String path, Map<String, Object> response) throws IOException {
+    if (response.containsKey("skippedEntries")) {
+      throw new IOException(
+          "The namespace lacks entries of "
+              + path
+              + ": "
+              + response.get("staleReason")
+              + ". Correct or delete them in the store");
     }
   }
 }

@@ -66,6 +66,14 @@ public final class Mounts {
     return storeUriByPath.keySet().stream().anyMatch(mount -> (mount + "/").startsWith(path + "/"));
   }
 
+  /** Whether the mount that contains a path excludes any names. */
+  public boolean hasExclusions(Path path) {
+    String mount = containing(path).orElse("");
+    return entries.stream()
+        .filter(entry -> mount.equals(entry.get("path")))
+        .anyMatch(entry -> ((Map<?, ?>) entry.get("options")).containsKey("exclude"));
+  }
+
   /** The path of the innermost mount that contains an absolute path; empty outside mounts. */
   public Optional<String> containing(Path path) {
     for (Path above = path; above != null; above = above.getParent()) {

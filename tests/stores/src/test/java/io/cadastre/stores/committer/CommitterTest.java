@@ -7,6 +7,7 @@ import static io.cadastre.ufs.s3.BucketOperation.UPLOAD_PART;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
@@ -269,20 +270,78 @@ class CommitterTest {
         });
   }
 
-  /** The first attempt's commit arrives, although its caller sees an error and aborts it. */
   @Test
-  void anAttemptThatIsAbortedAfterItsCommitStaysWhole() throws Exception {
+  void anAttemptThatCommitsAgainKeepsItsFiles() throws Exception {
     lake.asEngine(
         () -> {
           Driver job = driver();
-          Driver.Task first = job.task(0, 0).write(Map.of("a", "first", "b", "first"));
-          first.commit();
-          first.abort();
-          job.task(0, 1).write(Map.of("b", "second", "c", "second")).commit();
+          job.task(0, 0).write(Map.of("lost", "lost")).commit();
+          Driver.Task task = job.task(0, 1).write(Map.of("a", "a"));
+          task.commit();
+          task.commit();
+          job.task(0, 1).commit();
+          task.pathOf("");
+          task.commit();
           job.commit();
 
-          assertThat(lake.stored(table))
-              .isEqualTo(Map.of("a", "first", "b", "first", "_SUCCESS", ""));
+          assertThat(lake.stored(table)).containsOnlyKeys("a", "_SUCCESS");
+        });
+  }
+
+  /**
+   * Without the fix of SPARK-48484, all attempts of a task have the number 0 in a write of
+   * DataSource V2.
+   */
+  @Test
+  void anAttemptWithTheIdOfAnEmptyOneDoesNotSucceedWithoutItsFiles() throws Exception {
+    lake.asEngine(
+        () -> {
+          Driver job = driver();
+          job.task(0, 0).commit();
+          Driver.Task second = job.task(0, 0).write(Map.of("a", "a"));
+
+          assertThatThrownBy(second::commit).hasMessageContaining("Another attempt");
+          second.abort();
+          job.abort();
+        });
+  }
+
+  @Test
+  void tasksWithoutTheUuidFindTheirOwnJobAmongThoseOfATable() throws Exception {
+    lake.asEngine(
+        () -> {
+          Path output = new Path("cadastre:///m/" + table);
+          Driver aborted = new Driver(lake.configuration, output, Way.RDD_DATASET);
+          Driver committed = new Driver(lake.configuration, output, Way.RDD_DATASET);
+          aborted.task(0, 0).write(Map.of("aborted", "")).commit();
+          committed.task(0, 0).write(Map.of("committed", "")).commit();
+          committed.commit();
+          aborted.abort();
+
+          assertThat(lake.stored(table)).containsOnlyKeys("committed", "_SUCCESS");
+        });
+  }
+
+  @Test
+  void aPrivateFileIsCheckedAgainstTheUmaskOfItsOwnJob() throws Exception {
+    lake.asEngine(
+        () -> {
+          for (String umask : List.of("077", "022", "077")) {
+            Driver job = new Driver(with(FsPermission.UMASK_LABEL, umask), "/m/" + table);
+            Driver.Task task = job.task(0, 0).write(Map.of("usual", ""));
+            Path file = task.pathOf("private");
+            FileSystem work = file.getFileSystem(lake.configuration);
+
+            Throwable refusal =
+                catchThrowable(
+                    () ->
+                        work.create(file, new FsPermission("600"), false, 1, (short) 1, 1, null)
+                            .close());
+
+            assertThat(refusal != null).as(umask).isEqualTo(umask.equals("022"));
+            task.abort();
+            job.abort();
+          }
         });
   }
 

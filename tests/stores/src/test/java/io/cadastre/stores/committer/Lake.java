@@ -44,12 +44,17 @@ public final class Lake implements AutoCloseable {
   }
 
   public Lake(java.nio.file.Path directory) {
+    this(directory, "");
+  }
+
+  /** Mounts only a prefix of the bucket. */
+  Lake(java.nio.file.Path directory, String prefix) {
     master = TestMaster.in(directory).withInMemoryJournal().withHttp().start();
     client().createDirectory("/.commits", DirectoryOptions.DEFAULT.withMode(01777));
     client()
         .mount(
             "/m",
-            "s3://bucket/",
+            "s3://bucket/" + prefix,
             MountOptions.DEFAULT.withWritable(true).withMode(0777).withProperties(options()));
     Map.of(
             "fs.s3a.endpoint", s3.endpoint().toString(),

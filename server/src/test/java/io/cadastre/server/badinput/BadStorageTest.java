@@ -532,7 +532,7 @@ class BadStorageTest {
     nobody
         .run(arguments(file, closed))
         .refuses(1, "is not accessible", "the user who runs the master", closed.toString());
-    Trees.mode(closed, "rwxr-xr-x");
+    Trees.mode(closed, "rwx------");
     assertThat(TreeHash.of(closed)).isEqualTo(before);
   }
 

@@ -48,6 +48,7 @@ class DocumentedRestoreTest {
     List<String> commands = commands();
     assertThat(commands)
         .containsExactly(
+            "journal backup --init",
             "journal backup /backups",
             "journal backups /backups",
             "journal restore --from /backups --verify-only",
@@ -55,7 +56,7 @@ class DocumentedRestoreTest {
             "journal restore --from /backups --to-time 10m",
             "fs update-mount --activate /data",
             "fs update-mount --activate --all --writable",
-            "journal restore --from /backups --to-end --take-over");
+            "journal restore --from /backups --take-over");
     Files.createDirectory(directory.resolve("backups"));
     Path store = Files.createDirectory(directory.resolve("store"));
     Files.writeString(store.resolve("f"), "1");
@@ -64,15 +65,15 @@ class DocumentedRestoreTest {
       client.mount("/data", store.toString(), MountOptions.DEFAULT.withWritable(true));
       client.getStatus("/data/f");
       Shell shell = new Shell(directory, String.join(",", cluster.addresses()));
-      commands.subList(0, 3).forEach(command -> run(shell, command));
+      commands.subList(1, 4).forEach(command -> run(shell, command));
     }
     Files.delete(store.resolve("f"));
-    restore(commands.get(3));
+    restore(commands.get(4));
     try (MasterCluster cluster = new MasterCluster(directory.resolve("new"))) {
       Shell shell = new Shell(directory, String.join(",", cluster.addresses()));
       assertThat(run(shell, "fs ls /data").out()).contains("/data/f");
       shell.run("fs", "mkdir", "/data/d").refuses(3, "is not active");
-      run(shell, commands.get(6));
+      run(shell, commands.get(7));
       run(shell, "fs mkdir /data/d");
       assertThat(store.resolve("d")).isDirectory();
       assertThat(cluster.halted()).isEmpty();

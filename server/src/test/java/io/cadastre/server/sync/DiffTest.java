@@ -77,6 +77,7 @@ class DiffTest {
   @Test
   void everyKindOfDifferenceIsToldAndNothingIsChanged() {
     change();
+    await().until(() -> sync.master.marksWaiting() == 0);
     long before = sync.client.getStatus("/m").served().stateIndex();
     assertThat(diff("/m", true))
         .containsExactlyInAnyOrder(

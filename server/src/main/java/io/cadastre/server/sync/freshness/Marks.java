@@ -512,6 +512,11 @@ public final class Marks {
         : OptionalLong.empty();
   }
 
+  /** The state index of a directory's last journaled listing; 0 if it has none. */
+  public long listedIndex(AppliedView view, long directoryId) {
+    return SyncRow.of(view, directoryId).childrenIndex();
+  }
+
   /** Whether an entry may have left a directory since its last journaled listing. */
   public boolean hasRemovalSinceListing(AppliedView view, long directoryId) {
     return facts.state(view, directoryId).removalIndex()

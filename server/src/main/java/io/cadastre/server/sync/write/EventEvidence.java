@@ -7,7 +7,6 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.EventRows;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
-import io.cadastre.journal.store.SyncRow;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.effects.WriteLeases;
 import io.cadastre.server.mount.ContentVersions;
@@ -60,7 +59,7 @@ record EventEvidence(SyncContext context, AppliedView view) {
               long listedIndex =
                   minMtimeMillis == 0
                       ? Long.MAX_VALUE
-                      : SyncRow.of(view, found.id()).childrenIndex();
+                      : context.marks().listedIndex(view, found.id());
               for (Pending create : creates) {
                 UfsStatus status = ((SyncDecision.Create) create.decision()).status();
                 if (wasAbsent.test(status.name())

@@ -3,6 +3,7 @@ package io.cadastre.journal.testing;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -49,6 +50,22 @@ public final class TestFiles {
           .findFirst()
           .orElseThrow();
     }
+  }
+
+  /**
+   * The files below a directory that a running master writes, in order. Its temporary files, whose
+   * names begin with a dot, come and go during the walk, and are left out.
+   */
+  public static List<Path> finished(Path top) throws IOException {
+    List<Path> files = new ArrayList<>();
+    for (Path entry : names(top)) {
+      if (Files.isDirectory(entry)) {
+        files.addAll(finished(entry));
+      } else if (!entry.getFileName().toString().startsWith(".")) {
+        files.add(entry);
+      }
+    }
+    return files;
   }
 
   /** What lies in a directory, in order. */

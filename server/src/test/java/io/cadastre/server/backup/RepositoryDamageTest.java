@@ -10,6 +10,7 @@ import io.cadastre.journal.backup.Progress;
 import io.cadastre.journal.backup.RepositoryIdentity;
 import io.cadastre.journal.backup.RestorePoint;
 import io.cadastre.journal.raft.storage.NodeIdentity;
+import io.cadastre.journal.testing.TestFiles;
 import io.cadastre.journal.tools.JournalRestore;
 import io.cadastre.server.badinput.Shell;
 import io.cadastre.server.testing.TestMaster;
@@ -108,9 +109,7 @@ class RepositoryDamageTest {
   }
 
   private static List<Path> files(Path top, Predicate<Path> wanted) throws IOException {
-    try (Stream<Path> all = Files.walk(top)) {
-      return all.filter(Files::isRegularFile).filter(wanted).sorted().toList();
-    }
+    return TestFiles.finished(top).stream().filter(wanted).toList();
   }
 
   private static boolean isJson(Path file) {

@@ -11,6 +11,7 @@ import io.cadastre.journal.backup.DirectoryFiles;
 import io.cadastre.journal.backup.RecoveryWindow;
 import io.cadastre.journal.backup.Repository;
 import io.cadastre.journal.record.proto.PutToken;
+import io.cadastre.journal.testing.TestFiles;
 import io.cadastre.server.badinput.Shell;
 import io.cadastre.server.testing.TestMaster;
 import java.io.IOException;
@@ -89,10 +90,9 @@ class RestoredTokensTest {
   }
 
   private List<Path> logFiles() throws IOException {
-    try (Stream<Path> all = Files.walk(root)) {
-      return all.filter(file -> file.toString().contains("/log/") && Files.isRegularFile(file))
-          .toList();
-    }
+    return TestFiles.finished(root).stream()
+        .filter(file -> file.toString().contains("/log/"))
+        .toList();
   }
 
   @Test

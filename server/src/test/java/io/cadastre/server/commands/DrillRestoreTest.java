@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.cadastre.core.json.JsonReader;
 import io.cadastre.core.testing.Waits;
+import io.cadastre.journal.testing.TestFiles;
 import io.cadastre.server.badinput.Said;
 import io.cadastre.server.badinput.Shell;
 import io.cadastre.server.testing.TestMaster;
@@ -14,7 +15,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -234,8 +234,6 @@ class DrillRestoreTest {
   }
 
   private Set<Path> files() throws IOException {
-    try (Stream<Path> all = Files.walk(repository)) {
-      return all.filter(Files::isRegularFile).collect(Collectors.toSet());
-    }
+    return Set.copyOf(TestFiles.finished(repository));
   }
 }

@@ -108,7 +108,8 @@ class CadastreFileSystem(MetadataMethods):
         return bool(entry and (entry["type"] == "directory" and is_s3(entry.get("storeUri", "")) or self._namespace.refresh(path)))
 
     def makedirs(self, path: PathLike, exist_ok: bool = False) -> None:
-        self.mkdir(path, exist_ok=exist_ok)
+        """Programs call this before they write files. As with s3fs, no marker remains beside those."""
+        self._make_directory(normalize(path), create_parents=True, exist_ok=exist_ok, for_files=True)
 
     def rm_file(self, path: PathLike, **kwargs: Any) -> None:
         self._delete(normalize(path), recursive=False)

@@ -210,13 +210,14 @@ def test_only_a_directory_that_the_program_has_made_outlasts_its_files(
     (tmp_path / "sub").mkdir()
     (tmp_path / "sub/f").write_text("f")
     fs.mkdir(bucket.path + "/inbox")
-    fs.mkdirs(bucket.path + "/outbox", exist_ok=True)
+    fs.mkdir(bucket.path + "/outbox/sent", exist_ok=True)
+    fs.makedirs(bucket.path + "/parts/2026")
     fs.mkdir(bucket.path + "/table/day=1")
-    fs.pipe({f"{bucket.path}/{name}/f": b"f" for name in ("inbox", "outbox", "table/day=1")})
+    fs.pipe({f"{bucket.path}/{name}/f": b"f" for name in ("inbox", "outbox/sent", "parts/2026", "table/day=1")})
     fs.put(str(tmp_path), bucket.path + "/copy", recursive=True)
     fs.get_mapper(bucket.path + "/array")["0/f"] = b"f"
 
-    for name in ("inbox/f", "outbox/f", "table/day=1/f", "copy/sub/f", "array/0/f"):
+    for name in ("inbox/f", "outbox/sent/f", "parts/2026/f", "table/day=1/f", "copy/sub/f", "array/0/f"):
         bucket.store.rm_file(f"{bucket.store_path}/{name}")
 
     assert fs.ls(bucket.path, detail=False, refresh=True) == [bucket.path + "/inbox", bucket.path + "/outbox"]

@@ -8,7 +8,7 @@ import sys
 from types import FrameType
 from typing import Optional
 
-_WRITERS = ("pyarrow.", "dask.", "zarr.", "fsspec.core", "fsspec.generic", "fsspec.mapping", "cadastre_fsspec.mapper")
+_WRITERS = ("pyarrow.", "dask.", "zarr.", "fsspec.core", "fsspec.generic", "fsspec.mapping")
 _WRAPPERS = ("fsspec.", "cadastre_fsspec.")
 
 

@@ -53,14 +53,18 @@ record Rules(Duration timeout) {
   /** How long a check must fail before that is a problem. */
   long waitNanos(FitnessCheck check) {
     return switch (check) {
-      case APPLIER, COMMITS, SLOW_VOLUME, STORE, SLOW_STORE -> LONG_WAIT * timeout.toNanos();
+      // One slow write counts against a volume until five more have followed.
+      case COMMITS, SLOW_VOLUME -> LONG_WAIT * timeout.toNanos();
+      case APPLIER, STORE, SLOW_STORE -> timeout.toNanos() * 3 / 2;
       default -> timeout.toNanos();
     };
   }
 
   /** After this time, a running attempt is a failure. Opening a store can load a plug-in first. */
   long hangNanos(FitnessCheck check) {
-    return (check == FitnessCheck.STORE ? LONG_WAIT : 1) * waitNanos(check);
+    return check == FitnessCheck.STORE
+        ? LONG_WAIT * LONG_WAIT * timeout.toNanos()
+        : waitNanos(check);
   }
 
   /**

@@ -227,7 +227,7 @@ class WatchdogTest {
   void aBusyLeaderKeepsLeadership() {
     SimulatedVoters cluster = busy(3, 1);
     cluster.leader.behavior.put(WORKERS, takes(2.5));
-    cluster.leader.behavior.put(APPLIER, takes(8));
+    cluster.leader.behavior.put(APPLIER, takes(4));
     cluster.leader.behavior.put(COMMITS, takes(8));
     cluster.leader.behavior.put(VOLUME, takes(0.4));
     cluster.run(300);

@@ -21,8 +21,9 @@ public interface RaftKeys {
           .defaultValue("500ms")
           .doc(
               "The lower bound of the election timeout. A follower that hears nothing from the"
-                  + " leader starts an election after a random time between the two bounds. Use the"
-                  + " same value on every master.");
+                  + " leader starts an election after a random time between the two bounds. If the"
+                  + " leader refuses connections, it waits only 40% of this bound, or 200 ms if that is"
+                  + " more. Use the same value on every master.");
 
   ConfigKey<Duration> RAFT_ELECTION_TIMEOUT_MAX =
       key("cadastre.master.raft.election.timeout.max", DurationType.between("50ms", "5m"))
@@ -36,7 +37,7 @@ public interface RaftKeys {
           .defaultValue("3s")
           .doc(
               "How long a [fitness check](../operating/fitness.md) must fail before the master is"
-                  + " unfit to lead. Some checks wait three times as long. Unless you set this key,"
+                  + " unfit to lead. Some checks wait up to three times as long. Unless you set this key,"
                   + " it is at least three times the upper bound of the election timeout. Use the"
                   + " same value on every master.");
 

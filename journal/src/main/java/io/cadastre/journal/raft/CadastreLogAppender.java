@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>It waits for a follower that is still starting ({@link StartingPeers}).
  *
- * <p>It notes when each append was sent, for the lease.
+ * <p>It notes when each append was sent, and sends heartbeats often enough to renew the lease.
  *
  * <p>It sends nothing once the leader has renounced its lease, so that the followers elect another
  * leader even if this one cannot step down.
@@ -53,8 +53,10 @@ final class CadastreLogAppender extends GrpcLogAppender {
 
   private static final long ASK_NANOS = 1_000_000_000;
   private static final long RENOUNCED_WAIT_MILLIS = 100;
+  private static final int HEARTBEATS_PER_PROMISE = 3;
 
   private final SendTimes sendTimes;
+  private final LeaseClock.Acknowledged acknowledged;
   private final LeaseClock lease;
   private final PeerExchange peers;
   private final StartingPeers starting;
@@ -79,10 +81,12 @@ final class CadastreLogAppender extends GrpcLogAppender {
       LeaderState state,
       FollowerInfo follower,
       SendTimes sendTimes,
+      LeaseClock.Acknowledged acknowledged,
       LeaseClock lease,
       PeerExchange peers,
       StartingPeers starting) {
-    super(server, state, follower);
+    super(server, new AcknowledgingLeaderState(state, sendTimes, acknowledged), follower);
+    this.acknowledged = acknowledged;
     this.starting = starting;
     this.peers = peers;
     this.sendTimes = sendTimes;
@@ -97,11 +101,10 @@ final class CadastreLogAppender extends GrpcLogAppender {
       CommitNews news,
       PeerExchange peers,
       StartingPeers starting) {
-    SendTimes sendTimes = new SendTimes();
-    LeaderState listening =
-        new AcknowledgingLeaderState(state, sendTimes, lease.follow(state, follower));
+    LeaseClock.Acknowledged acknowledged = lease.follow(state, follower);
     CadastreLogAppender appender =
-        new CadastreLogAppender(server, listening, follower, sendTimes, lease, peers, starting);
+        new CadastreLogAppender(
+            server, state, follower, new SendTimes(), acknowledged, lease, peers, starting);
     news.serves(appender);
     return appender;
   }
@@ -143,6 +146,16 @@ final class CadastreLogAppender extends GrpcLogAppender {
     return untilHeartbeat > 0 && !hasAppendEntries() ? untilHeartbeat : super.getWaitTimeMs();
   }
 
+  /** Ratis paces its heartbeats by the election timeout, which is longer than the lease. */
+  @Override
+  public long getHeartbeatWaitTimeMs() {
+    long sinceHeartbeat = getFollower().getLastHeartbeatSendTime().elapsedTimeMs();
+    return Math.min(
+        super.getHeartbeatWaitTimeMs(),
+        lease.promiseMillis() / HEARTBEATS_PER_PROMISE
+            - Math.min(acknowledged.ageMillis(), sinceHeartbeat));
+  }
+
   private boolean isRenounced() {
     return lease.isRenounced(getServer().getInfo().getCurrentTerm());
   }
@@ -175,7 +188,7 @@ final class CadastreLogAppender extends GrpcLogAppender {
   }
 
   private AppendEntriesRequestProto withPeerState(AppendEntriesRequestProto request) {
-    PeerState.Builder state = peers.state();
+    PeerState.Builder state = peers.state().setPromiseMillis(lease.promiseMillis());
     if (!compared) {
       state.addAllTermStarts(termStarts(request.getLeaderTerm()));
     }

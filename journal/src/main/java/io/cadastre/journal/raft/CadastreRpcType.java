@@ -20,12 +20,19 @@ public final class CadastreRpcType implements RpcType {
   private static final String LEASE = "cadastre.lease";
   private static final String NEWS = "cadastre.commit.news";
   private static final String PEERS = "cadastre.peers";
+  private static final String VOTES = "cadastre.votes";
 
   /** Called by Ratis, by reflection. */
   public CadastreRpcType() {}
 
   /** What the log appenders and the guards work with. */
-  static void wire(Parameters parameters, LeaseClock lease, CommitNews news, PeerExchange peers) {
+  static void wire(
+      Parameters parameters,
+      LeaseClock lease,
+      CommitNews news,
+      PeerExchange peers,
+      VoteGuard votes) {
+    parameters.put(VOTES, votes, VoteGuard.class);
     parameters.put(PEERS, peers, PeerExchange.class);
     parameters.put(LEASE, lease, LeaseClock.class);
     parameters.put(NEWS, news, CommitNews.class);
@@ -45,6 +52,7 @@ public final class CadastreRpcType implements RpcType {
     private final LeaseClock lease;
     private final CommitNews news;
     private final PeerExchange peers;
+    private final VoteGuard votes;
     private final StartingPeers starting = new StartingPeers(TimeSource.system());
 
     Factory(Parameters parameters) {
@@ -52,12 +60,16 @@ public final class CadastreRpcType implements RpcType {
       this.lease = parameters.get(LEASE, LeaseClock.class);
       this.news = parameters.get(NEWS, CommitNews.class);
       this.peers = parameters.get(PEERS, PeerExchange.class);
+      this.votes = parameters.get(VOTES, VoteGuard.class);
     }
 
     @Override
     public GrpcServices newRaftServerRpc(RaftServer server) {
       return GuardedNetwork.around(
-          super.newRaftServerRpc(GuardedServer.around(server, peers)), server, peers, starting);
+          super.newRaftServerRpc(GuardedServer.around(server, peers, votes)),
+          server,
+          peers,
+          starting);
     }
 
     @Override

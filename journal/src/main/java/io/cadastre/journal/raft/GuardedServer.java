@@ -1,5 +1,6 @@
 package io.cadastre.journal.raft;
 
+import io.cadastre.journal.raft.proto.PeerState;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -42,18 +43,18 @@ final class GuardedServer implements InvocationHandler {
   private final VoteGuard votes;
   private final PeerExchange peers;
 
-  private GuardedServer(RaftServer server, PeerExchange peers) {
+  private GuardedServer(RaftServer server, PeerExchange peers, VoteGuard votes) {
     this.server = server;
     this.peers = peers;
-    this.votes = new VoteGuard(server.getProperties());
+    this.votes = votes;
   }
 
-  static RaftServer around(RaftServer server, PeerExchange peers) {
+  static RaftServer around(RaftServer server, PeerExchange peers, VoteGuard votes) {
     return (RaftServer)
         Proxy.newProxyInstance(
             GuardedServer.class.getClassLoader(),
             new Class<?>[] {RaftServer.class},
-            new GuardedServer(server, peers));
+            new GuardedServer(server, peers, votes));
   }
 
   @Override
@@ -111,15 +112,16 @@ final class GuardedServer implements InvocationHandler {
     }
     String candidate = request.getServerRequest().getRequestorId().toStringUtf8();
     return peers.mayVote(candidate, PeerStates.of(request), division)
-        ? votes.answer(request, server.requestVote(request))
+        ? votes.answer(request, server.requestVote(request), division)
         : VoteGuard.refusal(request, division.getInfo().getCurrentTerm());
   }
 
   private CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
       throws IOException {
     RaftServer.Division division = division(request.getServerRequest());
-    peers.heardLeader(request, division);
-    votes.heard(request, division.getInfo().getCurrentTerm());
+    PeerState state = PeerStates.of(request);
+    peers.heardLeader(request, state, division);
+    votes.heard(request, state, division.getInfo().getCurrentTerm());
     AppendEntriesRequestProto append = AppendGuard.withCheckedCommit(request);
     if (append.getEntriesCount() == 0) {
       // A heartbeat acknowledges no entry, and must not wait behind one.

@@ -11,9 +11,9 @@ import org.apache.ratis.server.leader.LeaderState;
 
 /**
  * Decides, without a request, whether this leader is certain that no other member leads. That is so
- * if a majority has accepted appends that were <em>sent</em> less than nine tenths of the minimum
- * election timeout ago. Followers neither stand for election nor vote ({@link VoteGuard}) within
- * that timeout after hearing from the leader.
+ * if a majority has accepted appends that were <em>sent</em> less than nine tenths of the
+ * <em>promise</em> ago. Each append names that time, and followers neither stand for election nor
+ * vote ({@link VoteGuard}) within it.
  *
  * <p>Ratis 3.3.0 has its own lease, with two flaws. It serves a read without contacting any member
  * once the lease has lapsed on an idle leader. And a follower that refuses an append, because it is
@@ -24,7 +24,7 @@ import org.apache.ratis.server.leader.LeaderState;
  * a check takes a few nanoseconds.
  */
 final class LeaseClock {
-  private final long electionTimeoutMinMillis;
+  private final long promiseMillis;
   private final long leaseNanos;
   private final boolean enabled;
   private final LongSupplier nanoTime;
@@ -36,13 +36,13 @@ final class LeaseClock {
 
   private record Follower(Supplier<Contact> contact, Acknowledged acknowledged) {}
 
-  LeaseClock(long electionTimeoutMinMillis, boolean enabled) {
-    this(electionTimeoutMinMillis, enabled, System::nanoTime);
+  LeaseClock(long promiseMillis, boolean enabled) {
+    this(promiseMillis, enabled, System::nanoTime);
   }
 
-  LeaseClock(long electionTimeoutMinMillis, boolean enabled, LongSupplier nanoTime) {
-    this.electionTimeoutMinMillis = electionTimeoutMinMillis;
-    this.leaseNanos = electionTimeoutMinMillis * 900_000;
+  LeaseClock(long promiseMillis, boolean enabled, LongSupplier nanoTime) {
+    this.promiseMillis = promiseMillis;
+    this.leaseNanos = promiseMillis * 900_000;
     this.enabled = enabled;
     this.nanoTime = nanoTime;
     this.suspendedUntilNanos = nanoTime.getAsLong() - 1;
@@ -57,6 +57,10 @@ final class LeaseClock {
     /** The follower has accepted an append that was sent no earlier than at this time. */
     void accepted(long sent) {
       sentNanos.accumulateAndGet(sent, (a, b) -> a - b >= 0 ? a : b);
+    }
+
+    long ageMillis() {
+      return (nanoTime.getAsLong() - sentNanos.get()) / 1_000_000;
     }
 
     private boolean isRecent(long now) {
@@ -155,16 +159,8 @@ final class LeaseClock {
     return follower != null && follower.acknowledged().isRecent(now);
   }
 
-  /**
-   * Returns how many more milliseconds a starting member must stay out of elections; 0 or less if
-   * it need not. It has forgotten whose appends it accepted, and a leader may rely on those until
-   * its lease lapses.
-   *
-   * @param silentMillis how long it has certainly accepted nothing: the age of this process, or the
-   *     time since this process closed a journal
-   */
-  long millisToOutlive(long silentMillis) {
-    return electionTimeoutMinMillis - silentMillis;
+  long promiseMillis() {
+    return promiseMillis;
   }
 
   /** What the leader knows of one follower. */

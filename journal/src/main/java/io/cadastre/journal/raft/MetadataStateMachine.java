@@ -3,6 +3,7 @@ package io.cadastre.journal.raft;
 import io.cadastre.journal.apply.ApplyEngine;
 import io.cadastre.journal.apply.ApplyMetrics;
 import io.cadastre.journal.apply.PendingEntry;
+import io.cadastre.journal.raft.storage.VoteFile;
 import io.cadastre.journal.record.EntryCodec;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.JournalEntry;

@@ -148,10 +148,9 @@ final class PeerExchange implements AutoCloseable {
    *
    * @throws IOException if the append must be refused
    */
-  void heardLeader(AppendEntriesRequestProto request, RaftServer.Division division)
+  void heardLeader(AppendEntriesRequestProto request, PeerState state, RaftServer.Division division)
       throws IOException {
     String leader = request.getServerRequest().getRequestorId().toStringUtf8();
-    PeerState state = PeerStates.of(request);
     learn(leader, state, division);
     RaftLog log = division.getRaftLog();
     long committed = log.getLastCommittedIndex();

@@ -54,6 +54,8 @@ public final class RaftJournal implements JournalMember {
   private final ApplyEngine engine;
   private final RoleManager roles;
   private final LeaseClock lease;
+  private final VoteGuard votes;
+  private final PunctualElection punctual;
   private final CommitNews news = new CommitNews();
   private final MetadataStateMachine stateMachine;
   private final RaftServer server;
@@ -133,7 +135,9 @@ public final class RaftJournal implements JournalMember {
             cause -> fatal.halt(notApplied(), cause),
             fence);
     this.roles = new RoleManager(settings.nodeName(), listener, fatal);
-    this.lease = new LeaseClock(settings.electionTimeoutMin().toMillis(), settings.lease());
+    this.lease = new LeaseClock(settings.leasePromise().toMillis(), settings.lease());
+    this.votes = new VoteGuard(settings);
+    this.punctual = new PunctualElection(settings, votes, this::membership);
     this.stateMachine =
         new MetadataStateMachine(
             this::membership,
@@ -215,7 +219,7 @@ public final class RaftJournal implements JournalMember {
   /** Passes Cadastre's guards and TLS to the network layer of Ratis. */
   private Parameters parameters() {
     Parameters parameters = new Parameters();
-    CadastreRpcType.wire(parameters, lease, news, peers);
+    CadastreRpcType.wire(parameters, lease, news, peers, votes);
     GrpcConfigKeys.Server.setServicesCustomizer(
         parameters,
         (builder, types) ->
@@ -227,7 +231,7 @@ public final class RaftJournal implements JournalMember {
   @Override
   public void start() {
     try {
-      RestartDelay.await(settings.storageDirectory(), lease);
+      RestartDelay.await(settings.storageDirectory(), settings.electionTimeoutMin());
       server.start();
       division = server.getDivision(groupId);
     } catch (IOException | RuntimeException e) {
@@ -235,6 +239,7 @@ public final class RaftJournal implements JournalMember {
     }
     trigger.start();
     connections.start();
+    punctual.start(division);
     removal.start(division);
     peers.start(() -> store.backlog().isHigh());
     EarlyElection.ifSoleVoter(division, membership());
@@ -534,6 +539,7 @@ public final class RaftJournal implements JournalMember {
   @Override
   public void close() {
     trigger.close();
+    punctual.close();
     connections.close();
     removal.close();
     stateMachine.closing();

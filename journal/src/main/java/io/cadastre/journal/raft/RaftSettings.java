@@ -17,8 +17,7 @@ import java.util.Optional;
  * @param storageDirectory holds the log; the caller has checked the node's identity in its parent
  * @param members the voters that a new cluster begins with, this node among them; later an address
  *     book for members whose addresses Raft does not have
- * @param electionTimeoutMin a follower that hears nothing for this long may stand for election; the
- *     leader's lease is nine tenths of it
+ * @param electionTimeoutMin a follower that hears nothing for this long may stand for election
  * @param segmentBytes size of a log segment
  * @param preservedEntries entries kept behind a snapshot, for followers that are a little behind
  * @param holdBytes size of the log up to which it waits for members that are away
@@ -53,6 +52,9 @@ public record RaftSettings(
     TrustedUsers trusted) {
   /** How long after its start a master assumes that a member it cannot reach is starting too. */
   public static final Duration START_GRACE = Duration.ofMinutes(2);
+
+  /** A shorter lease would lapse in ordinary garbage collections. */
+  private static final long MIN_PROMISE_MILLIS = 200;
 
   /** Of a node that the cluster began with. */
   public RaftSettings(
@@ -92,6 +94,15 @@ public record RaftSettings(
         commitCap,
         Optional.empty(),
         TrustedUsers.ALL);
+  }
+
+  /**
+   * How long this member, as a leader, asks its followers not to vote after each append. Its lease
+   * is nine tenths of that.
+   */
+  Duration leasePromise() {
+    long timeout = electionTimeoutMin.toMillis();
+    return Duration.ofMillis(Math.min(timeout, Math.max(MIN_PROMISE_MILLIS, timeout * 2 / 5)));
   }
 
   /** Whether this node joined a running cluster: then Raft tells it who the members are. */

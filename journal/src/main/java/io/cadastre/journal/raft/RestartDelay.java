@@ -3,6 +3,7 @@ package io.cadastre.journal.raft;
 import java.io.InterruptedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -27,14 +28,16 @@ final class RestartDelay {
   /**
    * Sleeps for the rest of the delay, which counts from the last close or else from the start of
    * the JVM.
+   *
+   * @param electionTimeout the minimum, which no promise to a leader exceeds
    */
-  static void await(Path directory, LeaseClock lease) throws InterruptedIOException {
+  static void await(Path directory, Duration electionTimeout) throws InterruptedIOException {
     Long closed = CLOSED_NANOS.get(directory);
-    long left =
-        lease.millisToOutlive(
-            closed == null
-                ? ManagementFactory.getRuntimeMXBean().getUptime()
-                : (System.nanoTime() - closed) / 1_000_000);
+    long silentMillis =
+        closed == null
+            ? ManagementFactory.getRuntimeMXBean().getUptime()
+            : (System.nanoTime() - closed) / 1_000_000;
+    long left = electionTimeout.toMillis() - silentMillis;
     if (left > 0) {
       try {
         Thread.sleep(left);

@@ -42,6 +42,7 @@ final class LoneMember implements AutoCloseable {
   private final UnreachableServices unreachable = new UnreachableServices();
   private final List<RaftPeer> members;
   private final RaftServer server;
+  final VoteGuard votes;
   private final ManagedChannel channel;
   private long callId;
 
@@ -64,6 +65,7 @@ final class LoneMember implements AutoCloseable {
                         : peer)
             .toList();
     int port = cluster.members().get(1).raftPort();
+    votes = new VoteGuard(cluster.settings("m2"));
     Parameters parameters = new Parameters();
     CadastreRpcType.wire(
         parameters,
@@ -75,7 +77,8 @@ final class LoneMember implements AutoCloseable {
             () -> new ApplyEngine.Applied(0, -1),
             (reason, cause) -> {
               throw new AssertionError(reason, cause);
-            }));
+            }),
+        votes);
     GrpcConfigKeys.Server.setServicesCustomizer(parameters, unreachable);
     server =
         RaftServer.newBuilder()

@@ -3,6 +3,7 @@ package io.cadastre.journal.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cadastre.journal.raft.proto.PeerState;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -59,6 +60,22 @@ class VoteGuardTest {
     assertThat(asks("m3", 6, false)).isTrue();
   }
 
+  @Test
+  void aRefusedConnectionDoesNotShortenThePromise() throws Exception {
+    heartbeat(PeerState.newBuilder().setPromiseMillis(TimeUnit.HOURS.toMillis(1)).build());
+    member.votes.refusedSince(member.votes.lastHeard());
+    asks("m3", 2, true);
+    assertThat(asks("m3", 2, false)).isFalse();
+  }
+
+  @Test
+  void aLeaderThatNamesNoPromiseGetsTheElectionTimeout() throws Exception {
+    heartbeat(PeerState.getDefaultInstance());
+    VoteGuard.Heard heard = member.votes.lastHeard();
+    assertThat(heard.promiseEndNanos() - heard.nanos())
+        .isEqualTo(TestCluster.ELECTION_TIMEOUT_MIN.toNanos());
+  }
+
   /** The leader told it to stand. */
   @Test
   void aCandidateThatNeverAskedForAPreVoteGetsTheVote() throws Exception {
@@ -92,6 +109,13 @@ class VoteGuardTest {
                 .build())
         .getServerReply()
         .getSuccess();
+  }
+
+  private void heartbeat(PeerState state) throws Exception {
+    var append = member.append("m1", 1, -1, List.of()).toBuilder();
+    AppendEntriesReplyProto answer =
+        member.answer(append.setUnknownFields(PeerStates.asField(state)).build()).get();
+    assertThat(answer.getResult()).isEqualTo(AppendResult.SUCCESS);
   }
 
   private void heartbeat(String leader, long term, AppendResult expected) throws Exception {

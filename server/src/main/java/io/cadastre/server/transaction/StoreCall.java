@@ -3,6 +3,8 @@ package io.cadastre.server.transaction;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.journal.apply.AppliedView;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * What a store change may use while it runs, under its locks, in one term. Thread-safe.
@@ -12,6 +14,8 @@ import io.cadastre.journal.apply.AppliedView;
  *     level 8
  */
 public record StoreCall(Leadership leadership, long callerDeadlineNanos, String user) {
+  private static final long LEASE_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
   /** For a call that only reads the store. */
   public StoreCall(Leadership leadership, long callerDeadlineNanos) {
@@ -25,12 +29,16 @@ public record StoreCall(Leadership leadership, long callerDeadlineNanos, String 
 
   /**
    * To be called right before each request that changes a store: the journal's fence does not reach
-   * there.
+   * there. It waits briefly for a lease that has lapsed, as it does in a pause of the followers.
    *
    * @throws MetadataException NOT_LEADER or UNAVAILABLE if another master may lead by now; the
    *     request must not be sent
    */
   public void checkMayChange() {
+    long endNanos = System.nanoTime() + LEASE_WAIT_NANOS;
+    while (!leadership.mayServe() && !leadership.isClosed() && System.nanoTime() - endNanos < 0) {
+      LockSupport.parkNanos(POLL_NANOS);
+    }
     if (leadership.isClosed()) {
       throw new MetadataException(ErrorCode.NOT_LEADER, "This master is no longer the leader");
     }

@@ -1,4 +1,4 @@
-package io.cadastre.journal.raft;
+package io.cadastre.journal.raft.storage;
 
 import java.io.ByteArrayOutputStream;
 import java.io.FileOutputStream;
@@ -20,7 +20,7 @@ import org.apache.ratis.server.storage.RaftStorageMetadataFile;
  * its temporary file even if the write has failed. An election on a full disk then leaves an empty
  * file, and the member can never start again. Thread-safe.
  */
-final class VoteFile implements RaftStorageMetadataFile {
+public final class VoteFile implements RaftStorageMetadataFile {
   private final Path file;
   private volatile RaftStorageMetadata stored;
 
@@ -31,7 +31,7 @@ final class VoteFile implements RaftStorageMetadataFile {
 
   /** Replaces Ratis' own writer, once the storage is open and before the first election. */
   @SuppressWarnings("unchecked")
-  static void install(RaftStorage storage) throws IOException {
+  public static void install(RaftStorage storage) throws IOException {
     VoteFile own =
         new VoteFile(
             storage.getStorageDir().getCurrentDir().toPath().resolve("raft-meta"),

@@ -19,7 +19,7 @@ public final class FormatVersion {
   public static final int PACKED_ENTRY = 2;
 
   /** The newest format level that this version supports. */
-  public static final int LEVEL = 14;
+  public static final int LEVEL = 15;
 
   /** From this level on, one record can create many inodes of a directory. */
   public static final int CREATE_INODES = 2;
@@ -143,7 +143,8 @@ public final class FormatVersion {
 
   /** The releases by the newest level that they support. */
   private static final NavigableMap<Integer, String> RELEASES =
-      new TreeMap<>(Map.of(6, "0.1.0", 10, "0.2.0", 12, "0.3.0", 13, "0.4.0", 14, "0.5.0"));
+      new TreeMap<>(
+          Map.of(6, "0.1.0", 10, "0.2.0", 12, "0.3.0", 13, "0.4.0", 14, "0.5.0", 15, "0.6.0"));
 
   /** From this level on, a file's row can identify its contents apart from its fingerprint. */
   public static final int CONTENT_IDS = 14;
@@ -156,6 +157,9 @@ public final class FormatVersion {
    * delete only markers.
    */
   public static final int IMPLIED_DIRECTORIES = 14;
+
+  /** From this level on, a new leader may repeat a change while its paths have a guard. */
+  public static final int REPEATED_CHANGES = 15;
 
   private FormatVersion() {}
 

@@ -134,7 +134,8 @@ class GoldenFormatTest {
         "13",
         "13-hidden",
         "14",
-        "14-retained");
+        "14-retained",
+        "15");
   }
 
   private static int level(String format) {
@@ -377,7 +378,26 @@ class GoldenFormatTest {
     history.add(deleteOfFiles());
     history.add(hidden());
     history.add(retained());
+    history.add(repeatedChange());
     return history;
+  }
+
+  private static PlannedOperation repeatedChange() {
+    OpenIntent.Builder mkdir =
+        OpenIntent.newBuilder()
+            .setClient(1_000)
+            .setSequence(15)
+            .setKind("MKDIR")
+            .addPaths("/made")
+            .addStorePaths("made")
+            .setRepeatable(true)
+            .setMarker(OpenIntent.Marker.LASTING_MARKER);
+    OpenIntent.Builder guard =
+        OpenIntent.newBuilder().setSequence(1).setKind("LATE_REQUESTS").addKeptPaths("/made");
+    return PlannedOperation.newBuilder()
+        .addRecords(Records.of(mkdir.build()))
+        .addRecords(Records.of(guard.build()))
+        .build();
   }
 
   private static PlannedOperation retained() {

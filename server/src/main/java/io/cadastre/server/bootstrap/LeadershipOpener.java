@@ -202,6 +202,7 @@ final class LeadershipOpener {
     List<OpenIntent> inherited;
     try (AppliedView view = journal.view()) {
       inherited = OpenIntents.stored(view);
+      leadership.intents().late().inherit(view, patientUntil);
     }
     inherited.forEach(
         intent -> leadership.inherit(intent, locks(leadership, intent), patientUntil));

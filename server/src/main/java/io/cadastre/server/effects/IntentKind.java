@@ -15,7 +15,9 @@ public enum IntentKind {
   /** One store path; the state after holds the attributes. */
   SET_ATTRIBUTES,
   /** Store paths: directories whose markers are written or deleted. No entry changes. */
-  MARKERS;
+  MARKERS,
+  /** No change, but the guard of one that a new leader has repeated. */
+  LATE_REQUESTS;
 
   /** Whether it removes the entries at its store paths, or may do so in an undo. */
   public boolean removesEntries() {

@@ -85,6 +85,9 @@ final class IntentRun {
       if (view.formatLevel() >= FormatVersion.INTENT_USERS) {
         builder.setUser(call.caller().user());
       }
+      if (view.formatLevel() < FormatVersion.REPEATED_CHANGES) {
+        builder.clearRepeatable().clearMarker();
+      }
     }
 
     records.add(Records.closeIntent(client, sequence));

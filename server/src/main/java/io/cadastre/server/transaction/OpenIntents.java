@@ -27,6 +27,7 @@ public final class OpenIntents {
   private final AtomicInteger open = new AtomicInteger();
   private final Set<UnsettledIntent> unsettled = ConcurrentHashMap.newKeySet();
   private final FailedChanges failed = new FailedChanges();
+  private final LateRequests late = new LateRequests();
 
   /** An intent of this term was applied. */
   void opened() {
@@ -48,6 +49,10 @@ public final class OpenIntents {
     return failed;
   }
 
+  public LateRequests late() {
+    return late;
+  }
+
   /**
    * Takes over an intent that an earlier leader left open.
    *
@@ -58,8 +63,7 @@ public final class OpenIntents {
     settleLater(
         intent.hasProgress()
             ? new UnsettledIntent(new SteppedIntent(intent, true, patientUntilNanos), outcome)
-            : new UnsettledIntent(
-                intent, outcome, patientUntilNanos, "left open by an earlier leader"));
+            : UnsettledIntent.inherited(intent, outcome, patientUntilNanos));
   }
 
   /** The locks that an intent holds until it ends. */
@@ -106,8 +110,12 @@ public final class OpenIntents {
     return row == null ? "" : parse(row).getCancelledBy();
   }
 
-  /** The intents that are open in this view. */
+  /** The changes that are open in this view. */
   public static List<OpenIntent> stored(AppliedView view) {
+    return rows(view).stream().filter(row -> !LateRequests.isGuard(row)).toList();
+  }
+
+  static List<OpenIntent> rows(AppliedView view) {
     List<OpenIntent> intents = new ArrayList<>();
     try (RowCursor rows = view.scan(Family.INTENTS, new byte[0], null)) {
       for (; rows.valid(); rows.next()) {

@@ -59,7 +59,9 @@ public final class SteppedIntent {
 
   /** A request may reach the store until then. To callers, the wait counts as progress. */
   public void mayArriveUntil(long nanos) {
-    quietNanos = nanos;
+    if (nanos - quietNanos > 0) {
+      quietNanos = nanos;
+    }
   }
 
   /**
@@ -191,7 +193,7 @@ public final class SteppedIntent {
     long seconds = secondsUntilQuiet();
     String reason = pauseReason;
     return done
-        + (seconds > 0 ? "; continues in " + seconds + " s" : "")
+        + (seconds > 0 && !reason.isEmpty() ? "; continues in " + seconds + " s" : "")
         + (reason.isEmpty() ? "" : "; " + reason);
   }
 }

@@ -288,6 +288,7 @@ public final class Transactions {
               new Applied(nothing.done(), view.stateIndex(), leadership.term(), false, List.of()));
           return;
         }
+        leadership.intents().late().check(held.request());
       } catch (MetadataException e) {
         held.close();
         observed(e);

@@ -14,9 +14,10 @@ public final class UnsettledIntent {
 
   private final OpenIntent intent;
   private final LockedOutcome outcome;
-  private final long patientUntilNanos;
   private final SteppedIntent stepped;
   private volatile StepRunner runner;
+  private volatile long patientUntilNanos;
+  private volatile boolean mayRepeat;
   // Guarded by this.
   private String reason;
   private long nextTryNanos = System.nanoTime();
@@ -49,6 +50,15 @@ public final class UnsettledIntent {
     this.reason = reason;
   }
 
+  /** For a change that an earlier leader left open, and that does not run in steps. */
+  static UnsettledIntent inherited(
+      OpenIntent intent, LockedOutcome outcome, long patientUntilNanos) {
+    UnsettledIntent inherited =
+        new UnsettledIntent(intent, outcome, patientUntilNanos, "left open by an earlier leader");
+    inherited.mayRepeat = intent.getRepeatable();
+    return inherited;
+  }
+
   public OpenIntent intent() {
     return intent;
   }
@@ -56,6 +66,28 @@ public final class UnsettledIntent {
   /** Whether it is still early enough for a request of this intent to reach the store. */
   public boolean mayStillArrive(long nowNanos) {
     return nowNanos - patientUntilNanos < 0;
+  }
+
+  /** Whether this leader may send the change's requests before an earlier leader's have ended. */
+  public boolean mayRepeat() {
+    return mayRepeat;
+  }
+
+  /**
+   * Journals the guard for the only early repetition of this change. Blocks.
+   *
+   * @throws io.cadastre.core.error.MetadataException if the change must not be repeated now
+   */
+  public void beginRepetition(Leadership leadership) {
+    leadership.intents().late().guard(leadership, intent, () -> patientUntilNanos);
+    mayRepeat = false;
+  }
+
+  /** The repetition has failed, and its requests may reach the store until this time. */
+  public void repetitionFailed(long untilNanos) {
+    if (untilNanos - patientUntilNanos > 0) {
+      patientUntilNanos = untilNanos;
+    }
   }
 
   /** Why the intent is not settled, for operators. */

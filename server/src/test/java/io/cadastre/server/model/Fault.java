@@ -47,7 +47,7 @@ record Fault(Kind kind, int member, int delayMicros, int millis) {
     STORE_ERRORS,
     /** Some store changes lose their response. */
     LOST_STORE_ANSWERS,
-    /** Some store changes are made after their deadline. */
+    /** Some store changes are made after their deadline, mostly after a change of the leader. */
     LATE_STORE_ANSWERS
   }
 }

@@ -122,7 +122,7 @@ final class Faults {
       case RESETS -> resetConnections(until);
       case STORE_ERRORS -> failStores(StoreFaults.Mode.ERRORS, until);
       case LOST_STORE_ANSWERS -> failStores(StoreFaults.Mode.LOST_ANSWERS, until);
-      case LATE_STORE_ANSWERS -> failStores(StoreFaults.Mode.LATE_ANSWERS, until);
+      case LATE_STORE_ANSWERS -> delayStores(until, /* deposes= */ member != 0);
     }
   }
 
@@ -170,6 +170,21 @@ final class Faults {
 
   private void failStores(StoreFaults.Mode mode, long until) {
     world.storeFaults.set(mode);
+    sleepUntil(until);
+    world.storeFaults.set(StoreFaults.Mode.NONE);
+  }
+
+  /** A leader that is deposed leaves its late request to its successor. */
+  private void delayStores(long until, boolean deposes) {
+    world.storeFaults.set(StoreFaults.Mode.LATE_ANSWERS);
+    long before = world.storeFaults.injected();
+    while (deposes && world.storeFaults.injected() == before && world.scheduler.now() < until) {
+      world.scheduler.sleep(MILLISECONDS.toNanos(5));
+    }
+    if (deposes && world.storeFaults.injected() > before) {
+      world.storeFaults.set(StoreFaults.Mode.NONE);
+      cluster.stepDown(cluster.leader());
+    }
     sleepUntil(until);
     world.storeFaults.set(StoreFaults.Mode.NONE);
   }

@@ -10,14 +10,13 @@ import io.cadastre.core.config.ReadFrom;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.FormatVersion;
-import io.cadastre.journal.store.Family;
-import io.cadastre.journal.store.RowCursor;
 import io.cadastre.server.bootstrap.InProcessMaster;
 import io.cadastre.server.bootstrap.PlantedBug;
 import io.cadastre.server.model.Invariants.Invariant;
 import io.cadastre.server.simulation.network.Network;
 import io.cadastre.server.simulation.scheduler.Machine;
 import io.cadastre.server.simulation.scheduler.Scheduler;
+import io.cadastre.server.transaction.OpenIntents;
 import io.cadastre.ufs.testing.MemoryStore;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -267,11 +266,11 @@ final class World implements AutoCloseable {
     return master
         .look(
             view -> {
-              try (RowCursor intents = view.scan(Family.INTENTS, new byte[0], null)) {
-                return intents.valid() || view.stateIndex() < invariants.newestIndex()
-                    ? Optional.<Marks>empty()
-                    : Optional.of(Marks.read(view, namespace, needsAllMarks, master.arrivals()));
-              }
+              // The next step must not wait for the end of a guard, because it tests that guard.
+              return !OpenIntents.stored(view).isEmpty()
+                      || view.stateIndex() < invariants.newestIndex()
+                  ? Optional.<Marks>empty()
+                  : Optional.of(Marks.read(view, namespace, needsAllMarks, master.arrivals()));
             })
         .flatMap(read -> read)
         .filter(read -> !read.matter() || waiting == 0)

@@ -86,6 +86,7 @@ final class AttributesChange implements StoreWrite {
   public OpenIntent.Builder intent() {
     return OpenIntent.newBuilder()
         .setMountId(mountId())
+        .setRepeatable(true)
         .setKind(IntentKind.SET_ATTRIBUTES.name())
         .addPaths(path.toString())
         .addStorePaths(mount.relativePath())

@@ -43,7 +43,7 @@ final class AttributesLook {
     if (StoreState.has(status, wanted)) {
       return look.done(Map.of(record(look).getId(), status), changesEach(look, wanted));
     }
-    return new Finding.Half(() -> setAll(look, wanted, status));
+    return look.unfinished(() -> setAll(look, wanted, status));
   }
 
   /** Whether all attributes differ from the inode's. A store may set each in its own request. */

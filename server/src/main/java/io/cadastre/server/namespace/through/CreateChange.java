@@ -145,7 +145,12 @@ final class CreateChange implements StoreWrite {
             .setMountId(mountId())
             .setKind(IntentKind.MKDIR.name())
             .addPaths(topmost.toString())
-            .addAllStorePaths(directories);
+            .addAllStorePaths(directories)
+            .setRepeatable(implied.isPresent() || markers.storePaths().isEmpty());
+    if (implied.isPresent()) {
+      intent.setMarker(
+          lasting ? OpenIntent.Marker.LASTING_MARKER : OpenIntent.Marker.MARKER_WHILE_EMPTY);
+    }
     for (int i = 0; i < directories.size(); i++) {
       intent.addBefore(StoreState.ABSENT).addAfter(StoreState.DIRECTORY);
     }

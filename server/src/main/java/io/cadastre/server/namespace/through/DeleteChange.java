@@ -71,6 +71,7 @@ final class DeleteChange implements StoreWrite {
     }
     return intent
         .setMountId(mountId())
+        .setRepeatable(true)
         .setKind((subtree ? IntentKind.DELETE_RECURSIVE : IntentKind.DELETE).name())
         .addPaths(path.toString())
         .addStorePaths(mount.relativePath())

@@ -37,7 +37,10 @@ record DeleteFilesChange(
   @Override
   public OpenIntent.Builder intent() {
     OpenIntent.Builder intent =
-        OpenIntent.newBuilder().setMountId(mountId()).setKind(IntentKind.DELETE_FILES.name());
+        OpenIntent.newBuilder()
+            .setMountId(mountId())
+            .setRepeatable(true)
+            .setKind(IntentKind.DELETE_FILES.name());
     fingerprints.forEach(
         (path, fingerprint) ->
             intent
@@ -87,8 +90,8 @@ record DeleteFilesChange(
           "another program has written one of the files, before or after the delete");
     }
     return left.size() == expected.size()
-        ? new Finding.NotDone()
-        : new Finding.Half(() -> deleteRest(look, expected));
+        ? look.repeatable(new Finding.NotDone(), () -> deleteRest(look, expected))
+        : look.unfinished(() -> deleteRest(look, expected));
   }
 
   private static Finding deleteRest(IntentResolver.Look look, Map<String, String> expected) {

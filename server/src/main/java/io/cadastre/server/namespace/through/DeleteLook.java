@@ -30,7 +30,10 @@ final class DeleteLook {
     String before = look.intent().getBefore(0);
     boolean same = StoreState.matches(before, present.status(), look.store().raw());
     if (!look.intent().getKind().equals(IntentKind.DELETE_RECURSIVE.name())) {
-      return same || StoreState.fingerprint(before) == null
+      if (same && !before.equals(StoreState.FILE)) {
+        return look.repeatable(new Finding.NotDone(), () -> delete(look, path, before));
+      }
+      return StoreState.fingerprint(before) == null
           ? new Finding.NotDone()
           : look.givenUp("another program has written the file, before or after the delete");
     }
@@ -46,6 +49,11 @@ final class DeleteLook {
     return result.missing()
         ? new Finding.Half(() -> deleteRest(look, path))
         : new Finding.NotDone();
+  }
+
+  private static Finding delete(IntentResolver.Look look, String path, String before) {
+    look.store().delete(path, StoreState.fingerprint(before));
+    return look.done();
   }
 
   private static Finding deleteRest(IntentResolver.Look look, String path) {

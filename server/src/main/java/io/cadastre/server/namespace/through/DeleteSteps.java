@@ -82,7 +82,7 @@ final class DeleteSteps extends SubtreeSteps {
     if (difference != null) {
       return Optional.of(stopAt(difference));
     }
-    if (touched && nothingSaved && !result.get().missing()) {
+    if (touched && nothingSaved && !result.get().missing() && isQuiet()) {
       // The first step has done nothing. The caller decides whether to try a failing store again.
       return Optional.of(
           new Failed(

@@ -1,6 +1,7 @@
 package io.cadastre.server.namespace.through;
 
 import io.cadastre.core.inode.proto.InodeBody;
+import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.server.access.Caller;
 import io.cadastre.server.namespace.operation.RequestedMode;
 import io.cadastre.ufs.spi.StoreLookup;
@@ -14,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,13 +42,32 @@ final class DirectoryLook {
         continue;
       }
       int made = i;
-      return made == 0
-          ? new Finding.NotDone()
-          : new Finding.Half(() -> makeRest(look, statuses, made));
+      Supplier<Finding> rest = () -> makeRest(look, statuses, made);
+      Finding whenQuiet = made == 0 ? new Finding.NotDone() : new Finding.Half(rest);
+      return there instanceof StoreLookup.Absent
+          ? look.repeatable(whenQuiet, () -> repeat(look, statuses, rest))
+          : whenQuiet;
     }
-    return look.owners() && anyIsNotGivenAway(bodies, statuses)
-        ? new Finding.Half(() -> giveAway(look, statuses))
-        : look.done(statuses);
+    if (look.owners() && anyIsNotGivenAway(bodies, statuses)) {
+      Supplier<Finding> rest = () -> giveAway(look, statuses);
+      return look.repeatable(new Finding.Half(rest), () -> repeat(look, statuses, rest));
+    }
+    return look.done(statuses);
+  }
+
+  /** An earlier leader may still remove a directory that the store did not give to its owner. */
+  private static Finding repeat(
+      IntentResolver.Look look, Map<Long, UfsStatus> statuses, Supplier<Finding> rest) {
+    // A marker is written without a lookup, and must not end up below a file.
+    String parent = UfsPath.parent(look.intent().getStorePaths(0));
+    if (look.intent().getMarker() != OpenIntent.Marker.NO_MARKER
+        && look.store().status(parent).orThrow().filter(UfsStatus::isDirectory).isEmpty()) {
+      return new Finding.Unknown("the store does not have its parent");
+    }
+    Finding found = rest.get();
+    return look.owners() && anyIsNotGivenAway(look.created(), statuses)
+        ? new Finding.Unknown("the store has not set its owner")
+        : found;
   }
 
   private static boolean anyIsNotGivenAway(List<InodeBody> bodies, Map<Long, UfsStatus> statuses) {
@@ -106,6 +127,16 @@ final class DirectoryLook {
     DirectoryMaker maker =
         new DirectoryMaker(look.store(), look.intent().getMountId(), new HashSet<>(), caller);
     try {
+      OpenIntent.Marker marker = look.intent().getMarker();
+      if (marker != OpenIntent.Marker.NO_MARKER) {
+        int last = paths.size() - 1;
+        look.store()
+            .createMarker(
+                paths.get(last),
+                look.created().get(last).getId(),
+                marker == OpenIntent.Marker.LASTING_MARKER);
+        return look.done(statuses);
+      }
       for (int i = made; i < paths.size(); i++) {
         InodeBody body = look.created().get(i);
         // A store with batches creates all directories but the first concurrently.

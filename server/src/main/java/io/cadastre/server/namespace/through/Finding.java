@@ -18,6 +18,13 @@ public sealed interface Finding {
    */
   record Half(Supplier<Finding> forward) implements Finding {}
 
+  /**
+   * The change can be completed now, although an earlier leader's request may still arrive.
+   *
+   * @param repetition makes the rest, on a store thread. Only its result {@link Done} is final
+   */
+  record Repeatable(Supplier<Finding> repetition) implements Finding {}
+
   /** The change cannot be completed, or another program has changed its paths since. */
   record GivenUp(Conclusion conclusion, String reason) implements Finding {}
 

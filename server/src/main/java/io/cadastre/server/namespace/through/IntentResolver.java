@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Determines the outcome of an open intent from only the intent and the store's current state, so
@@ -46,11 +47,15 @@ public final class IntentResolver {
     this.mounted = mounted;
   }
 
-  /** Inspects the store. The caller holds the intent's locks. */
-  public Finding look(MountPoint mount, OpenIntent intent, StoreCall call) {
+  /**
+   * Inspects the store. The caller holds the intent's locks.
+   *
+   * @param early whether the result may be {@link Finding.Repeatable}
+   */
+  public Finding look(MountPoint mount, OpenIntent intent, StoreCall call, boolean early) {
     return guarded(
         () -> {
-          Look look = new Look(new FencedStore(mounted, mount, call), intent);
+          Look look = new Look(new FencedStore(mounted, mount, call), intent, early);
           try {
             Finding found = finding(look);
             return found instanceof Finding.Half half
@@ -82,6 +87,7 @@ public final class IntentResolver {
       case SET_ATTRIBUTES -> AttributesLook.of(look);
       // The namespace shows no markers, and the change can be repeated.
       case MARKERS -> new Finding.NotDone();
+      case LATE_REQUESTS -> throw new IllegalStateException("a guard has no outcome");
     };
   }
 
@@ -106,6 +112,11 @@ public final class IntentResolver {
   /** Completes a half-done change. */
   public Finding forward(Finding.Half half) {
     return guarded(() -> half.forward().get());
+  }
+
+  /** Repeats a change beside an earlier leader. */
+  public Finding repeat(Finding.Repeatable change) {
+    return guarded(() -> change.repetition().get());
   }
 
   /**
@@ -146,7 +157,21 @@ public final class IntentResolver {
   }
 
   /** One intent and its store. */
-  record Look(FencedStore store, OpenIntent intent) {
+  record Look(FencedStore store, OpenIntent intent, boolean early) {
+    /**
+     * The finding for a change whose remaining requests are harmless if they arrive twice.
+     *
+     * @param whenQuiet the finding once no earlier request can arrive
+     */
+    Finding repeatable(Finding whenQuiet, Supplier<Finding> repetition) {
+      return early ? new Finding.Repeatable(repetition) : whenQuiet;
+    }
+
+    /** As {@link #repeatable}, for a change that is completed in either case. */
+    Finding unfinished(Supplier<Finding> rest) {
+      return repeatable(new Finding.Half(rest), rest);
+    }
+
     List<JournalRecord> effect() {
       return intent.getEffect().getRecordsList();
     }
@@ -172,10 +197,11 @@ public final class IntentResolver {
     /**
      * The store is in the state that the change produces. If it may have been in that state before,
      * this does not prove that the requests have arrived. The change then counts as done only once
-     * no request can arrive any more, because a late one could undo the next change of the path.
+     * no request can arrive any more or it has a guard, because a late one could undo the next
+     * change of the path.
      */
     Finding done(Map<Long, UfsStatus> statuses, boolean proven) {
-      return proven ? done(statuses) : new Finding.Half(() -> done(statuses));
+      return proven ? done(statuses) : unfinished(() -> done(statuses));
     }
 
     /**

@@ -105,6 +105,7 @@ final class RenameChange implements StoreWrite {
     }
     return intent
         .setMountId(mountId())
+        .setRepeatable(!body.getIncomplete() && markers.storePaths().isEmpty())
         .setKind(IntentKind.RENAME.name())
         .addPaths(source.toString())
         .addPaths(destination.toString())

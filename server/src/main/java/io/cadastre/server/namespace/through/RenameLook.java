@@ -12,6 +12,7 @@ import io.cadastre.ufs.spi.UfsListing;
 import io.cadastre.ufs.spi.UfsStatus;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * Settles an interrupted rename. A store without an atomic rename may have one file under both
@@ -28,6 +29,10 @@ import java.util.Map;
  * present  the replaced entry  not done
  * present  anything else       given up
  * </pre>
+ *
+ * <p>A rename that is not done may be repeated while an earlier leader's is in flight, because a
+ * rename needs its source. A half-done one must wait: that leader may have failed to delete the
+ * source, and may be deleting the copy instead.
  */
 final class RenameLook {
   private RenameLook() {}
@@ -91,7 +96,7 @@ final class RenameLook {
 
   private static Finding onlySource(IntentResolver.Look look, UfsStatus from) {
     if (!replaces(look)) {
-      return new Finding.NotDone();
+      return notDone(look, from, () -> renameNow(look));
     }
     return matches(look, 0, from)
         ? new Finding.Half(() -> renameNow(look))
@@ -103,8 +108,27 @@ final class RenameLook {
       return new Finding.Half(() -> removeOldName(look, from, to));
     }
     return replaces(look) && isUntouched(look, to)
-        ? new Finding.NotDone()
+        ? notDone(look, from, () -> replaceNow(look))
         : look.givenUp("another entry is at the destination");
+  }
+
+  private static Finding notDone(
+      IntentResolver.Look look, UfsStatus from, Supplier<Finding> rename) {
+    return matches(look, 0, from)
+        ? look.repeatable(new Finding.NotDone(), rename)
+        : new Finding.NotDone();
+  }
+
+  private static Finding replaceNow(IntentResolver.Look look) {
+    OpenIntent intent = look.intent();
+    UfsStatus to =
+        look.store()
+            .replace(
+                intent.getStorePaths(0),
+                intent.getStorePaths(1),
+                StoreState.fingerprint(intent.getBefore(0)),
+                StoreState.fingerprint(intent.getBefore(1)));
+    return look.done(Map.of(id(intent), to));
   }
 
   /**

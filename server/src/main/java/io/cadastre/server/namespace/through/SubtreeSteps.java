@@ -11,6 +11,7 @@ import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.server.effects.Conclusion;
 import io.cadastre.server.effects.Ending;
 import io.cadastre.server.mount.MountedFileSystems;
+import io.cadastre.server.transaction.LateRequests;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.OpenIntents;
 import io.cadastre.server.transaction.SteppedIntent;
@@ -30,8 +31,10 @@ import org.slf4j.LoggerFactory;
  * What a delete and a rename in steps have in common: how they react to a failed step, a failover
  * and a cancellation.
  *
- * <p>After a failure or a failover, nothing is sent until no earlier request can reach the store.
- * So a late request never overtakes a later step, and never arrives after the locks are freed. Then
+ * <p>A new leader continues the change immediately, under a guard ({@link LateRequests}), because
+ * its predecessor's late requests go in the same direction. It neither stops nor undoes the change
+ * until they can no longer arrive. After a failure, nothing is sent until no earlier request can
+ * reach the store. Then
  *
  * <ul>
  *   <li>a store that does not respond is waited for, until somebody cancels the change;
@@ -61,6 +64,7 @@ abstract class SubtreeSteps implements Steps {
   private String position;
   private boolean repeated;
   private boolean interrupted;
+  private boolean mayRunAhead;
   private UfsStep.Responses responses = UfsStep.Responses.NONE;
   private long respondedNanos;
 
@@ -118,6 +122,10 @@ abstract class SubtreeSteps implements Steps {
       stepped = running;
       interrupted = running.isInherited();
       touched = running.isInherited();
+      mayRunAhead =
+          running.isInherited()
+              && intent().getRepeatable()
+              && progress.getPhase() != IntentProgress.Phase.UNDOING;
     }
     StoreCall call = new StoreCall(leadership, mounted.deadline().atNanos(), intent().getUser());
     Optional<MountPoint> mount;
@@ -167,16 +175,19 @@ abstract class SubtreeSteps implements Steps {
   private Outcome attempt(MountPoint mount, StoreCall call, String cancelledBy) {
     FencedStore store = new FencedStore(mounted, mount, call);
     if (interrupted) {
-      boolean quiet = isQuiet() && mounted.of(mount).stuck().getAsInt() == 0;
-      Optional<Outcome> instead = recover(store, quiet, cancelledBy);
+      boolean stuck = mounted.of(mount).stuck().getAsInt() > 0;
+      Optional<Outcome> instead = recover(store, stuck, cancelledBy);
       if (instead.isPresent()) {
         return instead.get();
       }
     }
     if (!cancelledBy.isEmpty() && isCancellable()) {
-      return stopNow(cancelled(cancelledBy));
+      return isQuiet() ? stopNow(cancelled(cancelledBy)) : awaitQuiet();
     }
     Outcome outcome = advance(store);
+    if (outcome instanceof Failed && !isQuiet()) {
+      return awaitQuiet();
+    }
     if (isProgress()) {
       failure = null;
     }
@@ -188,12 +199,22 @@ abstract class SubtreeSteps implements Steps {
     return true;
   }
 
-  private boolean isQuiet() {
+  /** Whether no request that was sent before the last interruption can reach the store. */
+  final boolean isQuiet() {
     return System.nanoTime() - stepped.quietNanos() >= 0;
   }
 
+  private Outcome awaitQuiet() {
+    interrupted = true;
+    return new Pause(
+        failure == null
+            ? "an earlier leader's requests may still reach the store"
+            : failure.getMessage());
+  }
+
   /** Empty if the steps can continue. */
-  private Optional<Outcome> recover(FencedStore store, boolean quiet, String cancelledBy) {
+  private Optional<Outcome> recover(FencedStore store, boolean stuck, String cancelledBy) {
+    boolean quiet = isQuiet() && !stuck;
     StoreLookup source = store.status(intent().getStorePaths(0));
     Optional<Outcome> done =
         source instanceof StoreLookup.Absent ? sourceIsGone(store) : Optional.empty();
@@ -201,11 +222,12 @@ abstract class SubtreeSteps implements Steps {
       return done;
     }
     if (!quiet) {
-      return Optional.of(
-          new Pause(
-              failure == null
-                  ? "an earlier leader's requests may still reach the store"
-                  : failure.getMessage()));
+      if (!mayRunAhead || stuck || !cancelledBy.isEmpty() || !isUnchanged(source, store)) {
+        return Optional.of(awaitQuiet());
+      }
+      Leadership leadership = store.call().leadership();
+      leadership.intents().late().guard(leadership, intent(), stepped::quietNanos);
+      mayRunAhead = false;
     }
     if (refused) {
       return Optional.of(stopNow(failure));
@@ -225,6 +247,11 @@ abstract class SubtreeSteps implements Steps {
     interrupted = false;
     repeated = true;
     return resume(store, source);
+  }
+
+  private boolean isUnchanged(StoreLookup source, FencedStore store) {
+    return source instanceof StoreLookup.Present present
+        && StoreState.matches(intent().getBefore(0), present.status(), store.raw());
   }
 
   /** The mount's root may come back, and nothing can be undone without it. */
@@ -251,6 +278,7 @@ abstract class SubtreeSteps implements Steps {
           error.getMessage());
     }
     failure = error;
+    mayRunAhead = false;
     refused = isRefusal(error.getCause()) || error.code().fault() == ErrorCode.Fault.CALLER;
     interrupted = true;
     return new Pause(error.getMessage());

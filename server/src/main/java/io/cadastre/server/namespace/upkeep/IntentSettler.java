@@ -13,6 +13,7 @@ import io.cadastre.server.namespace.through.Finding;
 import io.cadastre.server.namespace.through.IntentResolver;
 import io.cadastre.server.transaction.Concluded;
 import io.cadastre.server.transaction.IntentJournal;
+import io.cadastre.server.transaction.LateRequests;
 import io.cadastre.server.transaction.LeaderTask;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.StepRunner;
@@ -29,7 +30,8 @@ import org.slf4j.LoggerFactory;
  * Determines and journals the outcome of store changes whose outcome is unknown, from this leader
  * or an earlier one. Their paths stay locked until then. The finding "done" is trusted immediately.
  * Any other is trusted only when no request can still reach the store: its timeout has passed, and
- * no request of this process is stuck in the store.
+ * no request of this process is stuck in the store. A new leader does not wait for that if it can
+ * complete the change under a guard ({@link LateRequests}).
  *
  * <p>It also resumes the changes that run in steps, after a failover or a pause.
  */
@@ -73,7 +75,20 @@ public final class IntentSettler implements LeaderTask {
         unsettled.again(e.getMessage());
       }
     }
+    leadership
+        .intents()
+        .late()
+        .sweep(
+            leadership,
+            journal,
+            id -> mount(leadership, id).filter(resolver::hasStuckRequests).isPresent());
     return PERIOD_MILLIS;
+  }
+
+  private static Optional<MountPoint> mount(Leadership leadership, long id) {
+    try (AppliedView view = leadership.view()) {
+      return view.mounts().byId(id);
+    }
   }
 
   private void settle(Leadership leadership, UnsettledIntent unsettled) {
@@ -96,10 +111,7 @@ public final class IntentSettler implements LeaderTask {
 
   private void ask(Leadership leadership, UnsettledIntent unsettled) {
     OpenIntent intent = unsettled.intent();
-    Optional<MountPoint> mount;
-    try (AppliedView view = leadership.view()) {
-      mount = view.mounts().byId(intent.getMountId());
-    }
+    Optional<MountPoint> mount = mount(leadership, intent.getMountId());
     if (mount.isEmpty()) {
       giveUp(
           leadership,
@@ -108,11 +120,15 @@ public final class IntentSettler implements LeaderTask {
       return;
     }
     // Check this before the store: a request that is stuck now may finish before its response.
-    boolean mayStillArrive =
-        resolver.hasStuckRequests(mount.get()) || unsettled.mayStillArrive(System.nanoTime());
+    boolean stuck = resolver.hasStuckRequests(mount.get());
+    boolean mayStillArrive = stuck || unsettled.mayStillArrive(System.nanoTime());
     StoreCall call =
         new StoreCall(leadership, System.nanoTime() + storeDeadlineNanos, intent.getUser());
-    Finding finding = resolver.look(mount.get(), intent, call);
+    Finding finding =
+        resolver.look(mount.get(), intent, call, mayStillArrive && !stuck && unsettled.mayRepeat());
+    if (finding instanceof Finding.Repeatable repeatable) {
+      finding = repeat(leadership, unsettled, repeatable);
+    }
     if (mayStillArrive && !(finding instanceof Finding.Done)) {
       unsettled.again(
           finding instanceof Finding.Unknown unknown
@@ -124,6 +140,25 @@ public final class IntentSettler implements LeaderTask {
       finding = resolver.forward(half);
     }
     conclude(leadership, unsettled, finding);
+  }
+
+  private Finding repeat(
+      Leadership leadership, UnsettledIntent unsettled, Finding.Repeatable change) {
+    try {
+      unsettled.beginRepetition(leadership);
+    } catch (MetadataException e) {
+      return new Finding.Unknown(e.getMessage());
+    }
+    boolean done = false;
+    try {
+      Finding finding = resolver.repeat(change);
+      done = finding instanceof Finding.Done;
+      return finding;
+    } finally {
+      if (!done) {
+        unsettled.repetitionFailed(System.nanoTime() + storeDeadlineNanos);
+      }
+    }
   }
 
   private void conclude(Leadership leadership, UnsettledIntent unsettled, Finding finding) {

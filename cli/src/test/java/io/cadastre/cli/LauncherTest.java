@@ -114,6 +114,18 @@ class LauncherTest {
         .isEqualTo(light);
   }
 
+  @ParameterizedTest
+  @CsvSource({"a, b, a", "'', b, b", "'', '', unset"})
+  void theAwsProfileIsChosenAsByTheAwsCommandLine(String profile, String fallback, String chosen)
+      throws IOException, InterruptedException {
+    List<String> command =
+        new ArrayList<>(
+            List.of("env", "AWS_PROFILE=" + profile, "AWS_DEFAULT_PROFILE=" + fallback));
+    command.addAll(List.of("/bin/sh", SCRIPT.toString(), "journal", "copy"));
+    assertThat(run(0, "#!/bin/sh\necho \"${AWS_PROFILE-unset}\"\n", command))
+        .isEqualTo(chosen + "\n");
+  }
+
   /** Starts a master with a java that sizes it with the real class, and otherwise echoes. */
   private String sized(int exit, String memory) throws IOException, InterruptedException {
     String java =

@@ -34,6 +34,9 @@ record Endpoint(
             .filter(text -> !text.isBlank())
             .or(() -> GatewayProfile.read().endpoint(GatewayProfile.name(environment), environment))
             .map(Endpoint::parse);
+    if (custom.isEmpty()) {
+      GatewayProfile.read().require(GatewayProfile.name(environment));
+    }
     String region = configuration.get(ConfigKeys.GATEWAY_S3_REGION);
     if (!isRegion(custom, region)) {
       throw MetadataException.invalid(

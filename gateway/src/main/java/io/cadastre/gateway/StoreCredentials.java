@@ -1,5 +1,6 @@
 package io.cadastre.gateway;
 
+import io.cadastre.core.bucket.AwsProfiles;
 import io.cadastre.core.config.ConfigKey;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
@@ -62,7 +63,10 @@ final class StoreCredentials {
         ? AwsCredentialsProviderChain.of(
             EnvironmentVariableCredentialsProvider.create(),
             WebIdentityTokenFileCredentialsProvider.create())
-        : DefaultCredentialsProvider.builder().profileFile(profileFiles()).build();
+        : DefaultCredentialsProvider.builder()
+            .profileFile(profileFiles())
+            .profileName(AwsProfiles.sdkName(GatewayProfile.name(System.getenv())))
+            .build();
   }
 
   /** The SDK's own supplier misses a replaced file that has an older modification time. */

@@ -6,9 +6,9 @@ import io.cadastre.core.config.Configuration;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.IoErrors;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.core.tls.PemFile;
 import io.cadastre.core.tls.ReloadingTls;
 import io.cadastre.core.tls.TlsFiles;
+import io.cadastre.core.tls.TrustedCertificates;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.nio.file.Path;
@@ -47,10 +47,7 @@ final class Tls {
     SslContextBuilder builder =
         SslContextBuilder.forClient().endpointIdentificationAlgorithm("HTTPS");
     own.or(() -> GatewayProfile.read().caBundle(GatewayProfile.name(environment), environment))
-        .ifPresent(
-            file ->
-                builder.trustManager(
-                    PemFile.certificates(setting, file, PemFile.read(setting, file))));
+        .ifPresent(file -> builder.trustManager(TrustedCertificates.of(setting, file)));
     try {
       return builder.build();
     } catch (SSLException e) {

@@ -54,6 +54,16 @@ class EndpointTest {
   }
 
   @Test
+  void aMissingProfileDoesNotStandForAws() {
+    Map<String, String> host = Map.of("AWS_PROFILE", "no-such-profile");
+    Configuration none = Configuration.defaults();
+    Configuration named = none.with(ConfigKeys.GATEWAY_S3_ENDPOINT, "http://127.0.0.1:9", "test");
+
+    assertThatThrownBy(() -> Endpoint.of(none, host)).hasMessageContaining("'no-such-profile'");
+    assertThat(Endpoint.of(named, host).custom()).isPresent();
+  }
+
+  @Test
   void theRegionOfTheHostIsOnlyADefault() {
     Map<String, String> host = Map.of("AWS_REGION", "eu-central-1");
     Configuration none = Configuration.defaults();

@@ -4,6 +4,8 @@ import io.cadastre.core.config.FileText;
 import io.cadastre.core.error.IoErrors;
 import io.cadastre.core.error.MetadataException;
 import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,6 +30,7 @@ public final class AwsProfiles {
   private static final int MAX_BYTES = 16 << 20;
   private static final Pattern SECTION = Pattern.compile("\\[([^]]*)].*");
   private static final Pattern PROPERTY = Pattern.compile("([^=:]+?)\\s*[=:](.*)");
+  private static final Pattern QUOTED_NAME = Pattern.compile("(\\w+ )([\"'])(.*)\\2");
   private static final String PROFILE = "profile ";
   private static final String ENDPOINT = "endpoint_url";
 
@@ -77,7 +80,10 @@ public final class AwsProfiles {
       if (line.isBlank()) {
         continue;
       } else if (header.matches()) {
-        String name = sectionPrefix + header.group(1).strip().replaceAll("\\s+", " ");
+        String title = header.group(1).strip().replaceAll("\\s+", " ");
+        Matcher quoted = QUOTED_NAME.matcher(title);
+        String name =
+            sectionPrefix + (quoted.matches() ? quoted.group(1) + quoted.group(3) : title);
         section =
             sections.computeIfAbsent(
                 name.equals("default") ? PROFILE + name : name, key -> new HashMap<>());
@@ -101,6 +107,18 @@ public final class AwsProfiles {
     }
   }
 
+  /**
+   * Call it before a client takes AWS for its store, because a mistyped profile names no endpoint.
+   *
+   * @throws MetadataException INVALID_ARGUMENT if the profile is missing, and is not the default
+   */
+  public void require(String profile) {
+    if (!profile.equals("default") && !sections.containsKey(PROFILE + profile)) {
+      throw MetadataException.invalid(
+          "AWS profiles", "there is no profile '" + profile + "' in " + this);
+    }
+  }
+
   /** A property of a profile; empty if it is missing or blank. */
   public Optional<String> property(String profile, String key) {
     return value(PROFILE + profile, key);
@@ -113,20 +131,30 @@ public final class AwsProfiles {
 
   /** The endpoint of S3 that the environment names, or else the profile. */
   public Optional<String> endpoint(String profile, Map<String, String> environment) {
+    return endpoint("s3", profile, environment);
+  }
+
+  /** As {@link #endpoint(String, Map)}, for STS. */
+  public Optional<String> stsEndpoint(String profile, Map<String, String> environment) {
+    return endpoint("sts", profile, environment);
+  }
+
+  private Optional<String> endpoint(
+      String service, String profile, Map<String, String> environment) {
     boolean isIgnored =
         variable(environment, "AWS_IGNORE_CONFIGURED_ENDPOINT_URLS")
             .or(() -> property(profile, "ignore_configured_endpoint_urls"))
             .filter("true"::equalsIgnoreCase)
             .isPresent();
-    return variable(environment, "AWS_ENDPOINT_URL_S3")
+    return variable(environment, "AWS_ENDPOINT_URL_" + service.toUpperCase(Locale.ROOT))
         .or(() -> variable(environment, "AWS_ENDPOINT_URL"))
-        .or(() -> ownEndpoint(profile))
+        .or(() -> ownEndpoint(service, profile))
         .filter(url -> !isIgnored);
   }
 
-  private Optional<String> ownEndpoint(String profile) {
+  private Optional<String> ownEndpoint(String service, String profile) {
     return property(profile, "services")
-        .flatMap(name -> value("services " + name, "s3." + ENDPOINT))
+        .flatMap(name -> value("services " + name, service + "." + ENDPOINT))
         .or(() -> property(profile, ENDPOINT));
   }
 
@@ -134,11 +162,23 @@ public final class AwsProfiles {
   public Optional<Path> caBundle(String profile, Map<String, String> environment) {
     return variable(environment, "AWS_CA_BUNDLE")
         .or(() -> property(profile, "ca_bundle"))
+        .map(file -> file.startsWith("~/") ? home(environment) + file.substring(1) : file)
         .map(Path::of);
+  }
+
+  private static String home(Map<String, String> environment) {
+    return variable(environment, "HOME").orElseGet(() -> System.getProperty("user.home"));
   }
 
   private static Optional<String> variable(Map<String, String> environment, String name) {
     return Optional.ofNullable(environment.get(name)).filter(text -> !text.isBlank());
+  }
+
+  /**
+   * A profile's name in {@link #asCredentialsFile}. The SDK ignores names with spaces or accents.
+   */
+  public static String sdkName(String profile) {
+    return URLEncoder.encode(profile, StandardCharsets.UTF_8).replace("*", "%2A");
   }
 
   /** All profiles in the plainest form, each with its endpoint of S3. It contains secrets. */
@@ -148,10 +188,11 @@ public final class AwsProfiles {
       if (section.startsWith(PROFILE)) {
         String profile = section.substring(PROFILE.length());
         Map<String, String> properties = new TreeMap<>(sections.get(section));
-        ownEndpoint(profile).ifPresent(url -> properties.put(ENDPOINT, url));
+        ownEndpoint("s3", profile).ifPresent(url -> properties.put(ENDPOINT, url));
         properties.remove("services");
+        properties.computeIfPresent("source_profile", (key, source) -> sdkName(source));
         properties.entrySet().removeIf(it -> it.getKey().contains(".") || it.getValue().isEmpty());
-        text.append('[').append(profile).append("]\n");
+        text.append('[').append(sdkName(profile)).append("]\n");
         properties.forEach((key, value) -> text.append(key).append('=').append(value).append('\n'));
       }
     }

@@ -64,7 +64,8 @@ record TlsMaterial(
    */
   static TlsMaterial of(TlsFiles files, Content content, boolean server) {
     try {
-      X509ExtendedTrustManager trust = trust(files, content);
+      X509ExtendedTrustManager trust =
+          trust(PemFile.certificates(CA, files.authorities(), content.authorities()));
       if (files.certificate().isEmpty()) {
         return new TlsMaterial(List.of(), null, trust);
       }
@@ -113,13 +114,12 @@ record TlsMaterial(
     return List.copyOf(chain);
   }
 
-  private static X509ExtendedTrustManager trust(TlsFiles files, Content content)
+  static X509ExtendedTrustManager trust(List<X509Certificate> authorities)
       throws GeneralSecurityException, IOException {
     KeyStore store = KeyStore.getInstance("PKCS12");
     store.load(null, null);
     int number = 0;
-    for (X509Certificate authority :
-        PemFile.certificates(CA, files.authorities(), content.authorities())) {
+    for (X509Certificate authority : authorities) {
       store.setCertificateEntry("ca" + number++, authority);
     }
     TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");

@@ -67,6 +67,13 @@ class AwsProfilesTest {
         .contains(Path.of("/e.pem"));
   }
 
+  @Test
+  void aCaFileCanBeInTheHomeDirectory() throws IOException {
+    assertThat(
+            read("", "[default]\nca_bundle = ~/ca.pem").caBundle("default", Map.of("HOME", "/h")))
+        .contains(Path.of("/h/ca.pem"));
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"\nkey = hunter2", "[p]\nhunter2"})
   void anErrorNamesTheFileAndTheLineButNoSecret(String text) {

@@ -28,7 +28,7 @@ final class HostProfile {
     name =
         options.credentials() instanceof S3Options.Credentials.Profile named
             ? named.name()
-            : ProfileFileSystemSetting.AWS_PROFILE.getStringValueOrThrow();
+            : hostName();
     Path credentials = ProfileFileLocation.credentialsFilePath();
     Path configuration = ProfileFileLocation.configurationFilePath();
     files =
@@ -43,8 +43,39 @@ final class HostProfile {
     return new Parsed(profiles, file.content(profiles.asCredentialsFile()).build());
   }
 
+  private static String hostName() {
+    return ProfileFileSystemSetting.AWS_PROFILE.getStringValueOrThrow();
+  }
+
   ProfileFile file() {
     return files.get().forSdk();
+  }
+
+  /** The profile's name in {@link #file}. */
+  String sdkName() {
+    return AwsProfiles.sdkName(name);
+  }
+
+  /** See {@link AwsProfiles#require}. */
+  void require() {
+    files.get().profiles().require(name);
+  }
+
+  /**
+   * The SDK assumes the role of every profile at the STS endpoint of the host's profile.
+   *
+   * @throws MetadataException INVALID_ARGUMENT if this profile has a role and another endpoint
+   */
+  void requireOwnSts() {
+    AwsProfiles profiles = files.get().profiles();
+    Optional<String> own = profiles.stsEndpoint(name, System.getenv());
+    if (profiles.property(name, "role_arn").isPresent()
+        && !own.equals(profiles.stsEndpoint(hostName(), System.getenv()))) {
+      throw MetadataException.invalid(
+          "AWS profiles",
+          "the profile '%s' in %s assumes its role at %s, but Cadastre takes the endpoint of STS from the profile '%s'. Set AWS_ENDPOINT_URL_STS"
+              .formatted(name, profiles, own.orElse("AWS"), hostName()));
+    }
   }
 
   /**
@@ -58,7 +89,7 @@ final class HostProfile {
         .ifPresent(path -> check(path, ProfileFile.Type.CREDENTIALS));
     ProfileFileLocation.configurationFileLocation()
         .ifPresent(path -> check(path, ProfileFile.Type.CONFIGURATION));
-    return override.defaultProfileName(name).defaultProfileFile(file());
+    return override.defaultProfileName(sdkName()).defaultProfileFile(file());
   }
 
   private static void check(Path path, ProfileFile.Type type) {

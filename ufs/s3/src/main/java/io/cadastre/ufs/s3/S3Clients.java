@@ -2,9 +2,9 @@ package io.cadastre.ufs.s3;
 
 import io.cadastre.core.bucket.AwsProfiles;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.tls.TrustedCertificates;
 import io.cadastre.ufs.s3.request.DirectHeads;
 import io.cadastre.ufs.s3.request.RequestTimeouts;
-import io.cadastre.ufs.s3.request.TrustedCertificates;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
+import javax.net.ssl.TrustManager;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.SdkRequest;
@@ -64,8 +65,16 @@ public final class S3Clients {
   static Connected connect(S3Options options, RequestMeter meter) {
     Connected first = open(options, meter);
     Optional<URI> elsewhere = first.client().serviceClientConfiguration().endpointOverride();
-    if (options.endpoint().isPresent() || elsewhere.isEmpty()) {
+    if (options.endpoint().isPresent()) {
       return first;
+    } else if (elsewhere.isEmpty()) {
+      try {
+        new HostProfile(options).require();
+        return first;
+      } catch (MetadataException e) {
+        first.client().close();
+        throw e;
+      }
     }
     // `AWS_ENDPOINT_URL` or a profile names one, which is as good as an option, and is not AWS.
     first.client().close();
@@ -117,7 +126,7 @@ public final class S3Clients {
         .or(
             () ->
                 profile.caBundle().map(file -> TrustedCertificates.of(AwsProfiles.CA_BUNDLE, file)))
-        .ifPresent(managers -> http.tlsTrustManagersProvider(() -> managers));
+        .ifPresent(trust -> http.tlsTrustManagersProvider(() -> new TrustManager[] {trust}));
     return http;
   }
 

@@ -42,10 +42,11 @@ public final class S3Credentials implements AwsCredentialsProvider, SdkAutoClose
           key.sessionToken().isPresent()
               ? AwsSessionCredentials.create(key.id(), key.secret(), key.sessionToken().get())
               : AwsBasicCredentials.create(key.id(), key.secret()));
-    } else if (credentials instanceof S3Options.Credentials.Profile named) {
+    } else if (credentials instanceof S3Options.Credentials.Profile) {
+      profile.requireOwnSts();
       return new S3Credentials(
           ProfileCredentialsProvider.builder()
-              .profileName(named.name())
+              .profileName(profile.sdkName())
               .profileFile(profile::file)
               .build(),
           profile);
@@ -65,7 +66,10 @@ public final class S3Credentials implements AwsCredentialsProvider, SdkAutoClose
           EnvironmentVariableCredentialsProvider.create(),
           WebIdentityTokenFileCredentialsProvider.create());
     }
-    return DefaultCredentialsProvider.builder().profileFile(profile::file).build();
+    return DefaultCredentialsProvider.builder()
+        .profileFile(profile::file)
+        .profileName(profile.sdkName())
+        .build();
   }
 
   @Override

@@ -304,6 +304,45 @@ class EndpointsTest {
     }
   }
 
+  /** Opening a store sends nothing. */
+  @Test
+  void aMissingProfileDoesNotStandForAws() throws IOException {
+    Path file = Files.writeString(directory.resolve("config"), "[profile west]");
+    Map<String, String> keys = new HashMap<>(S3Server.options(server.endpoint()));
+    keys.remove("s3.endpoint");
+    System.setProperty("aws.configFile", file.toString());
+    System.setProperty("aws.profile", "wset");
+    try {
+      for (Map<String, String> options : List.of(keys, Map.of("s3.profile", "wset"))) {
+        assertThatThrownBy(() -> S3Server.open("root", options))
+            .hasMessageContainingAll("'wset'", file.toString());
+      }
+      S3Server.open("root", S3Server.options(server.endpoint())).close();
+    } finally {
+      System.clearProperty("aws.configFile");
+      System.clearProperty("aws.profile");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {"\"my site\"|my site", "'a+b é'|a+b é", "a(1)|a(1)", "a@b.c/d|a@b.c/d"})
+  void aProfileCanHaveAnyName(String header, String name) throws IOException {
+    String text =
+        "[profile %s]\naws_access_key_id = a\naws_secret_access_key = b\nendpoint_url = %s"
+            .formatted(header, server.endpoint());
+    System.setProperty(
+        "aws.configFile", Files.writeString(directory.resolve("config"), text).toString());
+    try (UnderFileSystem store = S3Server.open("root", Map.of("s3.profile", name))) {
+      assertThat(store.rootIdentity(soon())).startsWith("s3:127.0.0.1:");
+      assertThat(store.status("f", soon())).isEqualTo(StoreLookup.ABSENT);
+    } finally {
+      System.clearProperty("aws.configFile");
+    }
+  }
+
   @ParameterizedTest
   @CsvSource({
     "tx000000000000000000001-0065a4f1c2-1041-default, true",

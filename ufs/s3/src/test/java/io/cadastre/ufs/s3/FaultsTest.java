@@ -24,11 +24,16 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.gaul.s3proxy.auth.AuthenticationType;
 import org.junit.jupiter.api.AfterEach;
@@ -349,7 +354,20 @@ class FaultsTest {
           assertThat(trusting.fileStatus("f", soon())).isEqualTo(trusting.status("f", soon()));
         }
       }
+      Path other = directory.resolve("other.der");
+      Files.write(other, aPublicAuthority().getEncoded());
+      options.put("s3.ca.file", other.toString());
+      try (UnderFileSystem stranger = S3Server.open("", options)) {
+        assertThat(((StoreLookup.Unknown) stranger.status("f", soon())).cause())
+            .hasMessageContainingAll("s3.ca.file", other.toString(), "CN=localhost");
+      }
     }
+  }
+
+  private static X509Certificate aPublicAuthority() throws GeneralSecurityException {
+    TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+    factory.init((KeyStore) null);
+    return ((X509TrustManager) factory.getTrustManagers()[0]).getAcceptedIssuers()[0];
   }
 
   private static void keytool(String... arguments) throws IOException, InterruptedException {

@@ -164,6 +164,24 @@ class RoleCredentialsTest {
   }
 
   @Test
+  void aRoleIsNotAssumedAtTheEndpointOfAnotherProfile() throws IOException {
+    useWebIdentity("ROLE", Duration.ofHours(1));
+    String text = "[profile role]\nrole_arn = %s\nweb_identity_token_file = %s\nendpoint_url = %s";
+    Path profiles =
+        Files.writeString(token.resolveSibling("config"), text.formatted(ROLE, token, aws.url()));
+    System.setProperty("aws.configFile", profiles.toString());
+    UfsSettings byProfile = UfsSettings.of(Map.of(S3Options.PROFILE, "role"));
+
+    assertThatThrownBy(() -> stores.open("s3://lake/", byProfile))
+        .hasMessageContainingAll("'role'", profiles.toString(), "AWS_ENDPOINT_URL_STS");
+
+    System.setProperty("aws.profile", "role");
+    try (UnderFileSystem store = stores.open("s3://lake/", byProfile)) {
+      list(store);
+    }
+  }
+
+  @Test
   void aFailureOfStsIsNeitherAbsenceNorAReasonToTakeAnotherRole() throws IOException {
     usePodIdentity();
     useWebIdentity("ROLE", Duration.ofHours(1));

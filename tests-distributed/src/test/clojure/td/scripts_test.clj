@@ -1,5 +1,5 @@
 (ns td.scripts-test
-  "scripts/check, scripts/bench and the old names, in a copy of scripts/ whose checks are one line each."
+  "scripts/check and scripts/bench, in a copy of scripts/ whose checks are one line each."
   (:require [clojure.java.io :as io]
             [clojure.string :as str]
             [clojure.test :refer [deftest is]]
@@ -61,34 +61,6 @@
   (with-scripts (checks "a" "source \"${0%/*}/../../scripts/lib/common.sh\"; reserve_ports; echo $PORT; [ $# = 1 ] || \"$0\" inner")
     (fn [root]
       (is (= 2 (count (set (str/split-lines (sh! (str root "/tests-distributed/checks/a"))))))))))
-
-(deftest every-old-name-runs-its-script-with-arguments-and-exit-code
-  (let [paths (for [directory ["tests-distributed/checks" "bench/measurements"]
-                    name (.list (io/file checkout directory))]
-                (str directory "/" name))]
-    (with-scripts (zipmap (cons "scripts/bench" paths) (repeat "echo \"${0##*/}\" \"$@\"; exit 77"))
-      (fn [root]
-        (let [run #(sh (str root "/scripts/prove/" %) "--seed" 7)
-              names (remove #(or (= "dispatcher" %) (not (.isFile (io/file root "scripts/prove" %))) (str/includes? % "."))
-                            (.list (io/file root "scripts/prove")))]
-          (is (= 72 (count names)))
-          (is (= [] (remove #(= 77 (first (run %))) names)))
-          (is (= [[77 "leader-kills --seed 7\n"] [77 "large-load --seed 7\n"] [77 "simulation --seed 7\n"]]
-                 (map run ["foundation-2" "sync-3" "model"])))
-          (is (= [77 (str "The measurement 'restart' was replaced. Running: scripts/bench large-lake --small --files 100000"
-                          " (ignored: --seed 7)\nbench large-lake --small --files 100000\n")]
-                 (sh (str root "/scripts/prove/foundation-5") "--seed" 7 "--small"))))))))
-
-(deftest a-replaced-measurement-keeps-its-size-and-options
-  (with-scripts {"scripts/bench" "echo \"$@\""
-                 "old" "source \"${0%/*}/scripts/lib/catalog.sh\"; exec_if_replaced \"$@\" 2>/dev/null"}
-    (fn [root]
-      (doseq [[old new] {"uneven-lake" "large-lake --files 5000000"
-                         "uneven-lake --small --files 7" "large-lake --small --files 7"
-                         "restart --base-port=9 --dir d" "large-lake --base-port 9 --files 1000000"
-                         "secure-rates --small --warm-up 5" "--tls --quick --warm-up 5"
-                         "operations --callers 8 --json f --seconds=2 -Dk=v" "--json f --seconds 2 -Dk=v"}]
-        (is (= (str new "\n") (apply sh! (str root "/old") (str/split old #" "))))))))
 
 (deftest every-change-of-a-source-causes-a-build
   (doseq [[change builds] {"true" false

@@ -4,7 +4,6 @@ import io.cadastre.cli.base.CliFailure;
 import io.cadastre.cli.base.JournalTools;
 import io.cadastre.cli.base.PropertiesFile;
 import io.cadastre.core.config.ClusterMember;
-import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.ConfigScope;
 import io.cadastre.core.config.ConfigurationLoader;
 import java.io.IOException;
@@ -126,14 +125,6 @@ record LocalSetup(LocalDirectory directory, JournalTools tools) {
       }
     }
     Map<String, String> all = new LinkedHashMap<>(others);
-    // An override also replaces a line that sets its key under another name.
-    for (String name : overrides.keySet()) {
-      ConfigKeys.byName(name)
-          .ifPresent(
-              key ->
-                  all.keySet()
-                      .removeIf(other -> key.equals(ConfigKeys.byName(other).orElse(null))));
-    }
     all.putAll(overrides);
     ConfigurationLoader.load(ConfigScope.MASTER, all);
     return all;

@@ -24,7 +24,7 @@ final class IssueOptions {
   private Path directory;
 
   @Option(
-      names = {"--ttl", "--life"},
+      names = "--ttl",
       paramLabel = "TIME",
       defaultValue = "365d",
       description = "How long new certificates are valid (default 365d).")

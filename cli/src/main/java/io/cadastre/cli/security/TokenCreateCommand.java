@@ -32,7 +32,7 @@ final class TokenCreateCommand extends ClusterCommand {
   private List<String> groups = List.of();
 
   @Option(
-      names = {"--ttl", "--life"},
+      names = "--ttl",
       paramLabel = "TIME",
       defaultValue = "90d",
       description = "How long the token is valid (default 90d).")

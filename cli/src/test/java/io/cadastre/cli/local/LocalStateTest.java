@@ -45,21 +45,6 @@ final class LocalStateTest {
         .hasMessageContaining("65536");
   }
 
-  @Test
-  void anOverrideReplacesTheFormerNameOfItsKey() throws IOException {
-    String former = "cadastre.master.operations.life";
-    String current = "cadastre.master.operations.ttl";
-    Files.createDirectories(directory().path());
-    LocalState state =
-        setup().create(LocalState.plan(CLUSTER, 1, 20_000), Map.of(former, "1h"), Optional.empty());
-
-    setup().change(state, Map.of(current, "2h"));
-
-    assertThat(PropertiesFile.read(directory().master("m1").configFile()))
-        .containsEntry(current, "2h")
-        .doesNotContainKey(former);
-  }
-
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE"})
   void anEditedConfigurationIsReadAsTheMasterReadsIt(String charset) throws IOException {

@@ -65,7 +65,7 @@ class SecurityCommandsTest {
         .isEqualTo(new CertificateUser("admin", List.of("supergroup")));
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(tls())))
         .isEqualTo("rwx------");
-    run("security", "user", tls().toString(), "bob", "--groups", "staff,ops", "--life", "2 days");
+    run("security", "user", tls().toString(), "bob", "--groups", "staff,ops", "--ttl", "2 days");
     X509Certificate bob = certificate("user-bob");
     assertThat(CertificateUser.of(bob).groups()).containsExactlyInAnyOrder("staff", "ops");
     X509Certificate before = certificate("m2");

@@ -71,7 +71,6 @@ public interface CallKeys {
 
   ConfigKey<Duration> LOCK_EXCLUSIVE_PATIENCE =
       key("cadastre.master.lock.exclusive.grace", DurationType.between("0", "1h"))
-          .formerly("cadastre.master.lock.exclusive.patience")
           .defaultValue("50ms")
           .doc(
               "How long new shared locks may overtake a waiting exclusive lock, so that one"
@@ -79,7 +78,6 @@ public interface CallKeys {
 
   ConfigKey<Duration> OPERATIONS_LIFE =
       key("cadastre.master.operations.ttl", DurationType.between("1s", "7d"))
-          .formerly("cadastre.master.operations.life")
           .defaultValue("10m")
           .doc(
               "How long the response to an operation is retained, so that a retry with the same"

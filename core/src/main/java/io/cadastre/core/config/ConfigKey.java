@@ -1,7 +1,6 @@
 package io.cadastre.core.config;
 
 import io.cadastre.core.error.MetadataException;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -16,7 +15,6 @@ public final class ConfigKey<T> {
 
   private final int sequence = CREATED.getAndIncrement();
   private final String name;
-  private final List<String> formerNames;
   private final ValueType<T> type;
   private final Supplier<String> defaultText;
   private final String defaultDoc;
@@ -27,7 +25,6 @@ public final class ConfigKey<T> {
 
   ConfigKey(
       String name,
-      List<String> formerNames,
       Set<ConfigScope> scopes,
       ValueType<T> type,
       Supplier<String> defaultText,
@@ -35,7 +32,6 @@ public final class ConfigKey<T> {
       Optional<MachineDefault> machineDefault,
       String doc,
       boolean secret) {
-    this.formerNames = List.copyOf(formerNames);
     this.scopes = Set.copyOf(scopes);
     this.name = name;
     this.type = type;
@@ -120,12 +116,7 @@ public final class ConfigKey<T> {
    *     expected
    */
   public T parse(String text, String origin) {
-    return parse(text, name, origin);
-  }
-
-  /** Reads a value that was set under this name or alias, which an error then uses. */
-  T parse(String text, String writtenName, String origin) {
-    return WrittenText.read(type, text, writtenName, origin, secret);
+    return WrittenText.read(type, text, name, origin, secret);
   }
 
   /**
@@ -172,11 +163,6 @@ public final class ConfigKey<T> {
   /** The text without the blanks and quotes around it. */
   String value(String text) {
     return WrittenText.value(text, type);
-  }
-
-  /** The names that the key had in releases, which are aliases. */
-  List<String> formerNames() {
-    return formerNames;
   }
 
   /** Increases in declaration order within a section. */

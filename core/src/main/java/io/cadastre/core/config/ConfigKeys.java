@@ -3,7 +3,6 @@ package io.cadastre.core.config;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import java.lang.reflect.Field;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -41,7 +40,6 @@ public final class ConfigKeys
   private static final List<ConfigKey<?>> ALL =
       sections().stream().flatMap(section -> declaredIn(section).stream()).toList();
 
-  /** Current and former names. */
   private static final Map<String, ConfigKey<?>> BY_NAME = index(ALL);
 
   private ConfigKeys() {}
@@ -51,7 +49,7 @@ public final class ConfigKeys
     return ALL;
   }
 
-  /** The key that has this name, or had it in a release. */
+  /** The key that has this name. */
   public static Optional<ConfigKey<?>> byName(String name) {
     return Optional.ofNullable(BY_NAME.get(name));
   }
@@ -84,16 +82,16 @@ public final class ConfigKeys
         .toList();
   }
 
-  /** A misspelled former name leads to the current name. */
   static String unknown(String name) {
     String lower = name.toLowerCase(Locale.ROOT);
     return WrittenText.visible(name)
         + ": there is no such key; "
         + AlluxioKeys.advice(lower)
+            .or(() -> RenamedKeys.current(lower).map(current -> "rename it to " + current))
             .or(
                 () ->
                     NearestName.of(lower, BY_NAME.keySet())
-                        .map(near -> "did you mean " + BY_NAME.get(near).name() + "?"))
+                        .map(near -> "did you mean " + near + "?"))
             .orElse("docs/reference/configuration.md lists them all");
   }
 
@@ -127,12 +125,8 @@ public final class ConfigKeys
   private static Map<String, ConfigKey<?>> index(List<ConfigKey<?>> keys) {
     Map<String, ConfigKey<?>> byName = new LinkedHashMap<>();
     for (ConfigKey<?> key : keys) {
-      List<String> names = new ArrayList<>(List.of(key.name()));
-      names.addAll(key.formerNames());
-      for (String name : names) {
-        if (byName.put(name, key) != null) {
-          throw new IllegalStateException(name + " is declared twice");
-        }
+      if (byName.put(key.name(), key) != null) {
+        throw new IllegalStateException(key.name() + " is declared twice");
       }
     }
     return byName;

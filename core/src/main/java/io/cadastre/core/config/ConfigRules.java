@@ -190,11 +190,6 @@ final class ConfigRules {
   }
 
   private String shown(ConfigKey<?> key) {
-    return configuration.writtenName(key)
-        + ": '"
-        + configuration.shown(key)
-        + "' ("
-        + configuration.origin(key)
-        + ")";
+    return key.name() + ": '" + configuration.shown(key) + "' (" + configuration.origin(key) + ")";
   }
 }

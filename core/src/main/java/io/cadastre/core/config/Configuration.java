@@ -12,23 +12,21 @@ import java.util.TreeMap;
  */
 public final class Configuration {
   /**
-   * The value of one key, and the name or alias under which it was set.
+   * The value of one key.
    *
    * @param written the text as it was typed, with its quotes
    */
-  record Setting(String name, String written, Object value, String origin) {}
+  record Setting(String written, Object value, String origin) {}
 
-  private static final Configuration DEFAULTS = new Configuration(Map.of(), List.of());
+  private static final Configuration DEFAULTS = new Configuration(Map.of());
 
   private final Map<ConfigKey<?>, Setting> settings;
-  private final List<String> formerNames;
 
   /** Detected on first use, because clients never need it. */
   private volatile Machine machine;
 
-  Configuration(Map<ConfigKey<?>, Setting> settings, List<String> formerNames) {
+  Configuration(Map<ConfigKey<?>, Setting> settings) {
     this.settings = Map.copyOf(settings);
-    this.formerNames = List.copyOf(formerNames);
   }
 
   /** Returns the configuration in which every key has its default. */
@@ -62,7 +60,7 @@ public final class Configuration {
 
   /** The same settings, with the defaults of another machine. */
   Configuration on(Machine other) {
-    Configuration moved = new Configuration(settings, formerNames);
+    Configuration moved = new Configuration(settings);
     moved.machine = other;
     return moved;
   }
@@ -75,17 +73,6 @@ public final class Configuration {
     return setting == null ? "default" : setting.origin();
   }
 
-  /** The name or alias under which the key was set, which is what a user can find in the file. */
-  String writtenName(ConfigKey<?> key) {
-    Setting setting = settings.get(key);
-    return setting == null ? key.name() : setting.name();
-  }
-
-  /** A line for each key that was set under a former name, with its current name. */
-  public List<String> formerNames() {
-    return formerNames;
-  }
-
   /** A line for each setting of this scope that is valid but probably not what was meant. */
   public List<String> warnings(ConfigScope scope) {
     List<String> warnings = new ArrayList<>();
@@ -94,7 +81,7 @@ public final class Configuration {
       if (setting != null && key.scopes().contains(scope)) {
         key.warningAbout(setting.written())
             .ifPresent(
-                warning -> warnings.add(setting.name() + ": " + warning + "; " + setting.origin()));
+                warning -> warnings.add(key.name() + ": " + warning + "; " + setting.origin()));
       }
     }
     return warnings;
@@ -113,10 +100,10 @@ public final class Configuration {
     return key.shown(setting == null ? defaultText(key) : key.value(setting.written()));
   }
 
-  /** The values that were set, sorted by the name or alias that set them; secrets are masked. */
+  /** The values that were set, sorted by name; secrets are masked. */
   public Map<String, String> explicit() {
     Map<String, String> shown = new TreeMap<>();
-    settings.forEach((key, setting) -> shown.put(setting.name(), shown(key)));
+    settings.forEach((key, setting) -> shown.put(key.name(), shown(key)));
     return shown;
   }
 
@@ -128,7 +115,7 @@ public final class Configuration {
    */
   public Configuration with(ConfigKey<?> key, String text, String origin) {
     Map<ConfigKey<?>, Setting> longer = new LinkedHashMap<>(settings);
-    longer.put(key, new Setting(key.name(), text, key.parse(text, origin), origin));
-    return new Configuration(longer, formerNames);
+    longer.put(key, new Setting(text, key.parse(text, origin), origin));
+    return new Configuration(longer);
   }
 }

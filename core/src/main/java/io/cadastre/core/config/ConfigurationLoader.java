@@ -9,12 +9,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -32,7 +30,6 @@ public final class ConfigurationLoader {
 
   private final ConfigScope scope;
   private final List<String> problems = new ArrayList<>();
-  private final List<String> formerNames = new ArrayList<>();
   private final Map<ConfigKey<?>, Configuration.Setting> settings = new LinkedHashMap<>();
 
   private ConfigurationLoader(ConfigScope scope) {
@@ -109,7 +106,7 @@ public final class ConfigurationLoader {
         continue;
       }
       ConfigKey<?> key = ConfigKeys.byName(name).orElse(null);
-      Integer before = lines.putIfAbsent(key == null ? name : key.name(), entry.line());
+      Integer before = lines.putIfAbsent(name, entry.line());
       if (before != null) {
         problems.add(
             WrittenText.visible(name)
@@ -132,8 +129,7 @@ public final class ConfigurationLoader {
                 + " would lose its backslash; write it twice; "
                 + origin);
       } else {
-        noteFormer(name, key, origin);
-        put(key, name, entry.value(), origin);
+        put(key, entry.value(), origin);
       }
     }
   }
@@ -163,28 +159,18 @@ public final class ConfigurationLoader {
         .with("field", "configuration file");
   }
 
-  private void noteFormer(String name, ConfigKey<?> key, String origin) {
-    if (!name.equals(key.name()) && key.scopes().contains(scope)) {
-      formerNames.add(name + " was renamed to " + key.name() + " and still works; " + origin);
-    }
-  }
-
   private Configuration finish(Map<String, String> overrides) {
-    Set<ConfigKey<?>> overridden = new HashSet<>();
     for (Map.Entry<String, String> override : overrides.entrySet()) {
       ConfigKey<?> key = ConfigKeys.byName(override.getKey()).orElse(null);
       if (key == null) {
         problems.add(ConfigKeys.unknown(override.getKey()) + "; -D");
       } else if (!key.scopes().contains(scope)) {
         problems.add(ConfigKeys.wrongScope(override.getKey(), key, scope) + "; -D");
-      } else if (!overridden.add(key)) {
-        problems.add(key.name() + ": set under two names; remove one of them; -D");
       } else {
-        noteFormer(override.getKey(), key, "-D");
-        put(key, override.getKey(), override.getValue(), "-D");
+        put(key, override.getValue(), "-D");
       }
     }
-    Configuration configuration = new Configuration(settings, formerNames);
+    Configuration configuration = new Configuration(settings);
     // The rules across keys need every value.
     if (problems.isEmpty()) {
       problems.addAll(ConfigRules.problems(scope, configuration));
@@ -197,13 +183,14 @@ public final class ConfigurationLoader {
     return configuration;
   }
 
-  private void put(ConfigKey<?> key, String name, String text, String origin) {
+  private void put(ConfigKey<?> key, String text, String origin) {
     try {
-      Object value = key.parse(text, name, origin);
-      settings.put(key, new Configuration.Setting(name, text, value, origin));
+      Object value = key.parse(text, origin);
+      settings.put(key, new Configuration.Setting(text, value, origin));
       // A path that exists stays usable, whatever its name.
       if (key.scopes().contains(scope) && isMissingPath(value)) {
-        key.remark(text).ifPresent(remark -> problems.add(name + ": " + remark + "; " + origin));
+        key.remark(text)
+            .ifPresent(remark -> problems.add(key.name() + ": " + remark + "; " + origin));
       }
     } catch (MetadataException e) {
       problems.add(e.getMessage());

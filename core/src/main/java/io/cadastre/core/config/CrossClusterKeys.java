@@ -9,7 +9,6 @@ import java.time.Duration;
 public interface CrossClusterKeys {
   ConfigKey<Integer> STORE_CHANGES_MAX =
       key("cadastre.master.ufs.changes.max", ValueTypes.integer(1, 100_000_000, "changes"))
-          .formerly("cadastre.master.store.changes.max")
           .machineDefault(MachineDefault.STORE_CHANGES)
           .doc(
               "The maximum number of store changes that are retained in the inode store for"
@@ -17,13 +16,11 @@ public interface CrossClusterKeys {
 
   ConfigKey<Duration> STORE_CHANGES_LIFE =
       key("cadastre.master.ufs.changes.ttl", DurationType.retention("1min", "365d"))
-          .formerly("cadastre.master.store.changes.life")
           .defaultValue("7d")
           .doc("The maximum time for which a store change is retained for peer clusters to read.");
 
   ConfigKey<Duration> CLUSTERS_SILENCE =
       key("cadastre.master.cross.cluster.silence", DurationType.between("1s", "1h"))
-          .formerly("cadastre.master.clusters.silence")
           .defaultValue("10s")
           .doc(
               "A peer cluster is considered out of contact if this cluster has not caught up"
@@ -34,7 +31,6 @@ public interface CrossClusterKeys {
       key(
               "cadastre.master.cross.cluster.subscribers.max",
               ValueTypes.integer(1, 10_000, "clusters"))
-          .formerly("cadastre.master.clusters.followers.max")
           .defaultValue("512")
           .doc(
               "The maximum number of peer clusters that read changes from this master"

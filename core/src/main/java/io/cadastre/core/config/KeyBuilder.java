@@ -1,6 +1,5 @@
 package io.cadastre.core.config;
 
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -10,7 +9,6 @@ import java.util.function.Supplier;
 final class KeyBuilder<T> {
   private final String name;
   private final ValueType<T> type;
-  private List<String> formerNames = List.of();
   private Set<ConfigScope> scopes = Set.of(ConfigScope.MASTER);
   private boolean secret;
   private String defaultDoc;
@@ -24,12 +22,6 @@ final class KeyBuilder<T> {
 
   static <T> KeyBuilder<T> key(String name, ValueType<T> type) {
     return new KeyBuilder<>(name, type);
-  }
-
-  /** The names that the key had in releases. They remain valid as aliases. */
-  KeyBuilder<T> formerly(String... names) {
-    formerNames = List.of(names);
-    return this;
   }
 
   KeyBuilder<T> scopes(ConfigScope... readers) {
@@ -68,6 +60,6 @@ final class KeyBuilder<T> {
   ConfigKey<T> doc(String doc) {
     Objects.requireNonNull(defaultText, () -> name + " has no default");
     return new ConfigKey<>(
-        name, formerNames, scopes, type, defaultText, defaultDoc, machineDefault, doc, secret);
+        name, scopes, type, defaultText, defaultDoc, machineDefault, doc, secret);
   }
 }

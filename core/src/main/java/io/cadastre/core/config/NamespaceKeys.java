@@ -72,7 +72,6 @@ public interface NamespaceKeys {
 
   ConfigKey<Duration> LIST_VIEW_LIFE =
       key("cadastre.master.list.view.ttl", DurationType.between("1s", "24h"))
-          .formerly("cadastre.master.list.view.life")
           .defaultValue("10m")
           .doc(
               "The maximum lifetime of a view. The disk space of the rows that a view can see"

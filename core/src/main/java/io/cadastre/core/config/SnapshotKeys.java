@@ -26,7 +26,6 @@ public interface SnapshotKeys {
 
   ConfigKey<Long> CHECKPOINT_RATE =
       key("cadastre.master.snapshot.transfer.rate", ByteSizeType.between("1MB", "1TB"))
-          .formerly("cadastre.master.checkpoint.rate")
           .defaultValue("100MB")
           .doc(
               "The bandwidth limit, in bytes per second, for all snapshot transfers that one"
@@ -34,7 +33,6 @@ public interface SnapshotKeys {
 
   ConfigKey<Integer> CHECKPOINT_TRANSFERS =
       key("cadastre.master.snapshot.transfer.concurrency", ValueTypes.integer(1, 100, "masters"))
-          .formerly("cadastre.master.checkpoint.transfers")
           .defaultValue("2")
           .doc(
               "The maximum number of members to which this master transfers a snapshot"
@@ -43,7 +41,6 @@ public interface SnapshotKeys {
 
   ConfigKey<Duration> CHECKPOINT_LIFE =
       key("cadastre.master.snapshot.transfer.ttl", DurationType.between("1m", "7d"))
-          .formerly("cadastre.master.checkpoint.life")
           .defaultValue("1h")
           .doc(
               "The snapshot of a transfer is deleted if the receiving member reads nothing from"

@@ -10,7 +10,6 @@ import java.time.Duration;
 public interface StoreKeys {
   ConfigKey<Integer> UFS_THREADS =
       key("cadastre.master.ufs.threads", ValueTypes.integer(1, 4096, "threads"))
-          .formerly("cadastre.master.store.threads")
           .machineDefault(MachineDefault.UFS_THREADS)
           .doc(
               "The number of threads for calls that wait for a store. One mount may use a quarter"
@@ -67,7 +66,6 @@ public interface StoreKeys {
 
   ConfigKey<Duration> EVENTS_GAP_PAUSE =
       key("cadastre.master.ufs.events.gap.pause", DurationType.between("0", "1d"))
-          .formerly("cadastre.master.store.events.gap.pause")
           .defaultValue("1m")
           .doc(
               "When store events may have been lost, all paths mounted from that source are"
@@ -76,7 +74,6 @@ public interface StoreKeys {
 
   ConfigKey<Duration> EVENTS_COMPARE_INTERVAL =
       key("cadastre.master.ufs.events.compare.interval", DurationType.between("0", "365d"))
-          .formerly("cadastre.master.store.events.compare.interval")
           .defaultValue("1d")
           .doc(
               "How often mounts that receive store events are fully compared with their stores,"

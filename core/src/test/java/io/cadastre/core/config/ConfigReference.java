@@ -75,18 +75,6 @@ final class ConfigReference {
         create a directory with such a name, but use one that exists.
       """;
 
-  private static final String RENAMED =
-      """
-
-      ## Renamed keys
-
-      A former name still works, in the file and with `-D`; a master logs a warning with the current name. Do not set both names in one file.
-      A release that predates a rename refuses the current name, so keep the former one for as long as you may want to roll back.
-
-      | former name | current name |
-      |---|---|
-      """;
-
   /** The names of the keys that size a pool, cache, buffer, batch or queue. */
   private static final Pattern SIZE =
       Pattern.compile(
@@ -107,12 +95,6 @@ final class ConfigReference {
         section(
             "Appendix: pools, caches and queues",
             ConfigKeys.all().stream().filter(ConfigReference::isSize)));
-    page.append(RENAMED);
-    for (ConfigKey<?> key : ConfigKeys.all()) {
-      for (String former : key.formerNames()) {
-        page.append("| `").append(former).append("` | `").append(key.name()).append("` |\n");
-      }
-    }
     return page.toString();
   }
 

@@ -27,7 +27,7 @@ class EffectiveSettingTest {
     Path file =
         Files.writeString(
             directory.resolve("site.properties"),
-            "# comment\ncadastre.master.list.view.life=2m\ncadastre.master.calls.max=5000\n");
+            "# comment\ncadastre.master.list.view.ttl=2m\ncadastre.master.calls.max=5000\n");
     Map<String, EffectiveSetting> all =
         of(
             ConfigurationLoader.load(

@@ -97,7 +97,6 @@ public final class ServerMain {
       LibraryLogs.install();
       NativeWorkDirectory.fallBackTo(
           new StorageDirectory(configuration.get(ConfigKeys.MASTER_STORAGE_DIR)).nativeLibraries());
-      configuration.formerNames().forEach(LoggerFactory.getLogger(ServerMain.class)::warn);
       logSizing(configuration);
       HeapWatch.start(EXHAUSTED_HEAP, ServerMain::halt);
       MasterLifecycle lifecycle =

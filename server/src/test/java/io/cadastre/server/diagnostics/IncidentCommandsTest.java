@@ -93,9 +93,9 @@ class IncidentCommandsTest {
   }
 
   @Test
-  void configShowSelectsAMasterAndAKeyByItsFormerName() {
+  void configShowSelectsAMasterAndAKey() {
     assertThat(
-            run("config", "show", "--json", "--master", "m3", "cadastre.master.list.view.life")
+            run("config", "show", "--json", "--master", "m3", "cadastre.master.list.view.ttl")
                 .succeeds()
                 .out())
         .isEqualTo(

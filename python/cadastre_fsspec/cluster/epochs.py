@@ -27,7 +27,7 @@ class Epochs:
     """The epochs that the masters have reported. A client never uses a lower epoch than it has seen."""
 
     HEADER = "Cadastre-Epoch"
-    PROBE = "/v1/status?path=/&read-level=local"  # Masters of earlier releases send no header, and report their epoch here.
+    PROBE = "/v1/status?path=/&readLevel=local"  # Masters of earlier releases send no header, and report their epoch here.
     GRACE_SECONDS = 0.5
 
     def __init__(self, masters: list[str], send_probe: Callable[[str], Any]) -> None:

@@ -71,7 +71,7 @@ class Listing:
         self.last_line: dict[str, Any] = {}
 
     def resume_query(self) -> dict[str, str]:
-        return {"after": self.entries[-1]["path"], "sync-interval": "-1"} if self.entries else {}  # It has synced when it began.
+        return {"after": self.entries[-1]["path"], "syncInterval": "-1"} if self.entries else {}  # It has synced when it began.
 
     def read(self, response: HTTPResponse) -> None:
         """Adds the entries of a response. Raises Interrupted if the connection broke after some, else the error itself."""

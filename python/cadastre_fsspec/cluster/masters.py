@@ -20,7 +20,7 @@ from .routing import Routing
 T = TypeVar("T")
 PAUSE_SECONDS = 0.2
 # A linearizable read that needs no store. It fails at a master that is frozen, unreachable, or behind the leader.
-HEALTH_CHECK = "/v1/status?path=/&sync-interval=-1&load-type=NEVER&timeout=3s"
+HEALTH_CHECK = "/v1/status?path=/&syncInterval=-1&loadType=NEVER&timeout=3s"
 _HEALTH_CHECK_SECONDS = 5
 _SLACK_SECONDS = 5
 _MAX_LIMITED_ATTEMPTS = 3

@@ -69,7 +69,7 @@ class Namespace:
         self.kinds = StoreKinds(lambda: self.mounts().entries())
         self.on_change: Callable[[str], None] = lambda path: None  # Also called if a change may have happened.
         masters.extra_headers = self.savings.report
-        self._interval = {"sync-interval": sync_interval} if sync_interval else {}
+        self._interval = {"syncInterval": sync_interval} if sync_interval else {}
         # These are headers because masters of earlier releases refuse fields that they do not know.
         self._read_headers = {"Cadastre-Sync-Tables": "true"} if sync_tables else {}
         self._list_headers = self._read_headers | {"Accept": ACCEPT} | ({"Accept-Encoding": "gzip"} if list_gzip else {})
@@ -78,7 +78,7 @@ class Namespace:
 
     @property
     def _query(self) -> dict[str, str]:
-        return {"sync-interval": "0"} if _syncs.get() else self._interval
+        return {"syncInterval": "0"} if _syncs.get() else self._interval
 
     def status(self, path: str, effect: Headers = NEUTRAL, verifies: bool = False, confirms: bool = False) -> Entry:
         """`effect` is from `savings`. By default, the status is a step of another call, and saves the store nothing.
@@ -98,7 +98,7 @@ class Namespace:
                  confirms: bool = False) -> dict[str, Optional[Entry]]:
         """The `status` of each path, or None if it is missing. Leaves out the paths with other errors."""
         found: dict[str, Optional[Entry]] = {}
-        query = (self._query if sync else {"sync-interval": "-1"}) | _read_flags(verifies, confirms)
+        query = (self._query if sync else {"syncInterval": "-1"}) | _read_flags(verifies, confirms)
         for batch in in_batches(paths):
             try:
                 result = self._masters.query("batch/status", {"paths": batch, **query}, self._read_headers | NEUTRAL)
@@ -136,7 +136,7 @@ class Namespace:
 
     def was_listed(self, directory: str) -> bool:
         """Whether the cluster has ever listed all of it. Sends no request to an object store."""
-        query = {"path": directory, "sync-interval": "-1", "load-type": "NEVER"}
+        query = {"path": directory, "syncInterval": "-1", "loadType": "NEVER"}
         return bool(self._masters.get("status", query, NEUTRAL, json.load)["childrenSyncedMillis"])
 
     def may_be_loaded(self, path: str) -> bool:
@@ -151,7 +151,7 @@ class Namespace:
 
     def status_within(self, path: str, sync_interval: str) -> Entry:
         """The status at this sync interval, even inside a table."""
-        return for_fsspec(self._masters.get("status", {"path": path, "sync-interval": sync_interval}, {}, json.load))
+        return for_fsspec(self._masters.get("status", {"path": path, "syncInterval": sync_interval}, {}, json.load))
 
     def total_bytes(self, path: str, allow_skipped: bool = False) -> int:
         """The size of a file, or of all files below a directory; 0 if nothing is at this path."""
@@ -169,7 +169,7 @@ class Namespace:
 
         Raises PermissionError unless the caller has the rights `access`, such as "w".
         """
-        query = {"path": path, "sync-interval": "0", **({"access": access} if access else {})}
+        query = {"path": path, "syncInterval": "0", **({"access": access} if access else {})}
         try:
             return for_fsspec(self._masters.get("status", query, self._read_headers | NEUTRAL, json.load))
         except FileNotFoundError:
@@ -208,7 +208,7 @@ class Namespace:
         `pattern` and `skips_refused` are the parameters `pattern` and `skipRefused` of the route.
         """
         query = {"path": path, **self._query, **({"recursive": "true"} if recursive else {})}
-        query |= {"sync-interval": "0"} if fresh else {}
+        query |= {"syncInterval": "0"} if fresh else {}
         query |= ({"pattern": pattern} if pattern else {}) | ({"skipRefused": "true"} if skips_refused else {})
         effect = self.savings.of_listing(path, recursive or pattern.endswith("**")) | (effect or {})
         headers = self._list_headers | ({"Cadastre-Fields": fields} if fields else {}) | effect

@@ -136,7 +136,7 @@ class World:
             if self._is_on_disk(name):
                 return kernel.rights(self._stored_path(name)) if kernel.AVAILABLE else None
             if isinstance(self._store, Bucket):
-                query = {"path": self.path(name), "sync-interval": "-1", "load-type": "NEVER"}
+                query = {"path": self.path(name), "syncInterval": "-1", "loadType": "NEVER"}
                 entry = self._fs._namespace._masters.get("status", query, {}, json.load)
             else:
                 entry = self._store.driver.info(self._stored_path(name))

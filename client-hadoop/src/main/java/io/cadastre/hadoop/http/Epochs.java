@@ -20,7 +20,7 @@ final class Epochs {
   private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
 
   /** Masters of earlier releases send no header, and report their epoch in this response. */
-  static final String PROBE = "/v1/status?path=/&read-level=local";
+  static final String PROBE = "/v1/status?path=/&readLevel=local";
 
   /** How long the first request waits for the other masters, after one has answered. */
   static final long GRACE_MILLIS = 500;

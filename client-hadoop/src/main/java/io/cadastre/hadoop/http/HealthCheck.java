@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * master share one check.
  */
 final class HealthCheck {
-  static final String REQUEST = "/v1/status?path=/&sync-interval=-1&load-type=NEVER&timeout=3s";
+  static final String REQUEST = "/v1/status?path=/&syncInterval=-1&loadType=NEVER&timeout=3s";
 
   /** How long a request waits for its response before each check. */
   static final int SILENCE_MILLIS = 3_000;

@@ -185,8 +185,8 @@ public final class Cluster {
 
   private Optional<Entry> knownAtOrAbove(String path) throws IOException {
     Map<String, String> parameters = reading(path);
-    parameters.put("sync-interval", "-1");
-    parameters.put("load-type", "NEVER");
+    parameters.put("syncInterval", "-1");
+    parameters.put("loadType", "NEVER");
     Map<String, String> headers = new LinkedHashMap<>(AUXILIARY);
     headers.put(Settings.SYNC_TABLES_HEADER, "false");
     try {
@@ -209,7 +209,7 @@ public final class Cluster {
   /** Like {@link #access}, for an entry that the caller has just synced. */
   public Entry knownAccess(String path, FsAction rights) throws IOException {
     Map<String, String> parameters = reading(path);
-    parameters.put("sync-interval", "-1");
+    parameters.put("syncInterval", "-1");
     return access(parameters, rights);
   }
 
@@ -241,7 +241,7 @@ public final class Cluster {
   /** The status after a comparison with the store, whatever the sync interval. */
   public Entry refresh(String path) throws IOException {
     Map<String, String> parameters = reading(path);
-    parameters.put("sync-interval", "0");
+    parameters.put("syncInterval", "0");
     return auxiliaryStatus(parameters);
   }
 
@@ -251,7 +251,7 @@ public final class Cluster {
    */
   public Entry refreshChanged(Entry file) throws IOException {
     Map<String, String> parameters = file.isExact() ? reading(file.path()) : planned(file.path());
-    parameters.put("sync-interval", "0");
+    parameters.put("syncInterval", "0");
     return auxiliaryStatus(parameters);
   }
 
@@ -267,7 +267,7 @@ public final class Cluster {
   /** Compares a directory's entries with the store, whatever the sync interval. */
   public void refreshChildren(String path) throws IOException {
     Map<String, String> parameters = reading(path);
-    parameters.put("sync-interval", "0");
+    parameters.put("syncInterval", "0");
     parameters.put("limit", "1");
     masters.lines(
         "/v1/list",
@@ -366,7 +366,7 @@ public final class Cluster {
   /** Like {@link #listAll}, whatever the sync interval. Fails if the listing skips any entry. */
   public List<ListedEntry> listCompletely(String path) throws IOException {
     Map<String, String> parameters = reading(path);
-    parameters.put("sync-interval", "0");
+    parameters.put("syncInterval", "0");
     return listAll(path, parameters, SkippedEntries::refuse);
   }
 
@@ -425,7 +425,7 @@ public final class Cluster {
     parameters.put("timeout", timeout);
     if (!syncInterval.isEmpty()) {
       // Masters of earlier releases ignore the equivalent header.
-      parameters.put("sync-interval", syncInterval);
+      parameters.put("syncInterval", syncInterval);
     }
     return parameters;
   }
@@ -446,7 +446,7 @@ public final class Cluster {
     }
     if (after != null) {
       // The listing has synced when it began.
-      parameters.put("sync-interval", "-1");
+      parameters.put("syncInterval", "-1");
       parameters.put("after", after.path());
     }
     return parameters;

@@ -100,7 +100,7 @@ class ListingTest {
             request ->
                 request
                     .target()
-                    .replaceAll(".*recursive=true(&sync-interval=-1&after=%2Ft%2F)?", ""))
+                    .replaceAll(".*recursive=true(&syncInterval=-1&after=%2Ft%2F)?", ""))
         .containsExactly("", "1", "1499", "1501", "1502");
   }
 

@@ -1,4 +1,4 @@
-"""The wheel, the git URL and the single file, each used by a new process outside the checkout."""
+"""The wheel and the git URL, each used by a new process outside the checkout."""
 
 import base64
 import csv
@@ -112,15 +112,11 @@ def test_pandas_reads_parquet_without_an_import(
     assert run(python, "-c", program, cwd=tmp_path, **variables) == "7\n"
 
 
-def test_the_single_file_works_when_it_is_copied(clients: Path, local: Place, options: dict[str, Any], tmp_path: Path) -> None:
-    shutil.copy(clients / "cadastre_fsspec.py", tmp_path)
+def test_the_wheel_works_on_the_path_without_pip(clients: Path, local: Place, options: dict[str, Any], tmp_path: Path) -> None:
     program = f"""
-import pickle
-from cadastre_fsspec import CadastreFileSystem, Entry, ERRORS, NoAnswer, PAUSE_SECONDS, T, UNSETTLED, _SOURCES
-from cadastre_fsspec.stores import StoreFile
-fs = CadastreFileSystem(**{options})
+import fsspec
+fsspec.register_implementation("cadastre", "cadastre_fsspec.CadastreFileSystem")
+fs = fsspec.filesystem("cadastre", **{options})
 fs.pipe("{local.path}/a", b"bytes")
-print(pickle.loads(pickle.dumps(fs)).cat("{local.path}/a"), sorted(_SOURCES.items()))"""
-    package = CHECKOUT / "python/cadastre_fsspec"
-    sources = sorted((str(file.relative_to(package)), file.read_text()) for file in package.rglob("*.py"))
-    assert run(sys.executable, "-W", "error::ImportWarning", "-c", program, cwd=tmp_path) == f"b'bytes' {sources}\n"
+print(fs.cat("{local.path}/a"))"""
+    assert run(sys.executable, "-c", program, cwd=tmp_path, PYTHONPATH=str(wheel_in(clients))) == "b'bytes'\n"

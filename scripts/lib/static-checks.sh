@@ -37,14 +37,14 @@ check_web_page() {
 # The Python client and its tests, by Debian's tools.
 check_python() {
   if has_tool flake8; then
-    flake8 --max-line-length 132 --extend-exclude build python dist/src/build/single_file.py bench/*.py tests-distributed/kubernetes tests/stores/src/test/python \
+    flake8 --max-line-length 132 --extend-exclude build python bench/*.py tests-distributed/kubernetes tests/stores/src/test/python \
       tests/engines/python/sequences_jobs.py examples/tutorial
   elif command -v python3 >/dev/null; then
     python3 -c 'import ast, sys; [ast.parse(open(file).read(), file) for file in sys.argv[1:]]' python/{cadastre_fsspec,tests}/{,*/}*.py
   fi
   if has_tool mypy; then
     mypy --strict --ignore-missing-imports --allow-subclassing-any --allow-untyped-decorators --no-site-packages \
-      --cache-dir /dev/null python/cadastre_fsspec python/tests dist/src/build/single_file.py bench/*.py tests-distributed/kubernetes tests/stores/src/test/python \
+      --cache-dir /dev/null python/cadastre_fsspec python/tests bench/*.py tests-distributed/kubernetes tests/stores/src/test/python \
       tests/engines/python/sequences_jobs.py examples/tutorial
   fi
 }

@@ -18,8 +18,8 @@ import java.util.zip.ZipOutputStream;
 
 /**
  * Packages the Python client without Python, so that the build needs only a JDK. Writes a wheel
- * (PEP 427) and the same modules as one file. python/tests/test_distribution.py compares the wheel
- * with the one that setuptools builds.
+ * (PEP 427). python/tests/test_distribution.py compares the wheel with the one that setuptools
+ * builds.
  *
  * <p>Usage: java PythonPackage.java CHECKOUT VERSION OUTPUT_DIRECTORY
  */
@@ -77,8 +77,6 @@ public final class PythonPackage {
     }
     Path output = Files.createDirectories(Path.of(arguments[2]));
     built.writeWheel(output, version);
-    String template = Files.readString(checkout.resolve("dist/src/build/single_file.py"));
-    Files.writeString(output.resolve(PACKAGE + ".py"), built.singleFile(template));
   }
 
   private String project(String key) {
@@ -150,18 +148,5 @@ public final class PythonPackage {
       text.append(file.getKey() + ",sha256=" + encoded + "," + bytes.length + "\n");
     }
     return text.toString();
-  }
-
-  /** Fills the template's empty dict with the modules, as Python string literals. */
-  private String singleFile(String template) {
-    StringBuilder modules = new StringBuilder("= {\n");
-    sources.forEach(
-        (name, text) -> {
-          if (name.endsWith(".py")) {
-            String escaped = text.replace("\\", "\\\\").replace("'", "\\'");
-            modules.append("'" + name + "': '''" + escaped + "''',\n");
-          }
-        });
-    return template.replace("= {}", modules + "}");
   }
 }

@@ -5,14 +5,10 @@ credentials. No listing is cached: each is what the cluster shows at that moment
 Manual: docs/clients/python.md.
 """
 
-from .aliases import former_module
-from .cluster.masters import PAUSE_SECONDS, T
 from .cluster.namespace import Entry
 from .cluster.watching import PositionExpired, Watch
 from .drivers.stores import StoreFile
-from .errors import ERRORS, UNSETTLED, NoAnswer
+from .errors import NoAnswer
 from .filesystem import CadastreFileSystem
 
-__all__ = ["CadastreFileSystem", "Entry", "NoAnswer", "PositionExpired", "StoreFile", "Watch",
-           "ERRORS", "PAUSE_SECONDS", "T", "UNSETTLED"]  # The second line is for programs that import these from earlier releases.
-__getattr__ = former_module
+__all__ = ["CadastreFileSystem", "Entry", "NoAnswer", "PositionExpired", "StoreFile", "Watch"]

@@ -17,7 +17,8 @@ from urllib.parse import parse_qs, urlsplit
 
 import pytest
 
-from cadastre_fsspec import CadastreFileSystem, NoAnswer, endpoint, listing, masters, routing
+from cadastre_fsspec import CadastreFileSystem, NoAnswer
+from cadastre_fsspec.cluster import endpoint, listing, masters, routing
 from cadastre_fsspec.cluster.epochs import Epochs
 from cadastre_fsspec.runtime.process import this_process
 from conftest import Place, fill

@@ -11,7 +11,8 @@ from typing import Any, Callable, Iterator, Optional
 
 import pytest
 
-from cadastre_fsspec import CadastreFileSystem, NoAnswer, masters
+from cadastre_fsspec import CadastreFileSystem, NoAnswer
+from cadastre_fsspec.cluster import masters
 from cadastre_fsspec.cluster.epochs import Epochs
 from conftest import Place
 

@@ -13,7 +13,8 @@ from urllib.parse import quote
 import pytest
 
 import spark_cases
-from cadastre_fsspec import CadastreFileSystem, sinklog, stream, unfinished
+from cadastre_fsspec import CadastreFileSystem
+from cadastre_fsspec.streaming import sinklog, stream, unfinished
 from cadastre_fsspec.cluster.namespace import Namespace
 from cadastre_fsspec.streaming.arrivals import FINISHED
 from cadastre_fsspec.streaming.hadoop_glob import HadoopGlob

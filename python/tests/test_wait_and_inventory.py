@@ -8,7 +8,8 @@ from typing import Any, Callable
 import pytest
 from fsspec.callbacks import Callback
 
-from cadastre_fsspec import CadastreFileSystem, inventory
+from cadastre_fsspec import CadastreFileSystem
+from cadastre_fsspec.cluster import inventory
 from cadastre_fsspec.errors import NoAnswer
 from conftest import Place, fill
 

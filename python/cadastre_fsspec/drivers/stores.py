@@ -14,7 +14,6 @@ from .buckets import BucketSettings
 from .kinds import is_azure, is_s3
 
 MIN_S3FS = "2022.11.0"  # As in pyproject.toml.
-is_object = is_s3  # Its name in release 0.3.0.
 
 
 class StoreFile(NamedTuple):

@@ -153,10 +153,3 @@ def _unpickle(kind: Any, driver: Any, path: str, version: Version, options: dict
     file = kind(driver, path, version, lambda: version, options, first=Fetched(0, b"", version))
     file.seek(position)
     return file
-
-
-def _reopen(driver: Any, path: str, block_size: int, position: int) -> Any:
-    """The pickles of release 0.4.0 name this function."""
-    file = driver.open(path, "rb", block_size=block_size)
-    file.seek(position)
-    return file

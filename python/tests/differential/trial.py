@@ -15,7 +15,8 @@ from unittest.mock import patch
 
 import fsspec
 import kernel
-from cadastre_fsspec import CadastreFileSystem, NoAnswer, workers
+from cadastre_fsspec import CadastreFileSystem, NoAnswer
+from cadastre_fsspec.runtime import workers
 from cadastre_fsspec.cluster.masters import Masters
 from fsspec.callbacks import Callback
 

@@ -109,9 +109,4 @@ public record RaftSettings(
   boolean joins() {
     return !raftId.equals(nodeName);
   }
-
-  /** The earlier name of {@link #groupId}. */
-  public String clusterId() {
-    return groupId;
-  }
 }

@@ -37,7 +37,7 @@ class BehindTheLogTest {
         .with(
             s ->
                 new RaftSettings(
-                    s.clusterId(),
+                    s.groupId(),
                     s.nodeName(),
                     s.storageDirectory(),
                     s.members(),

@@ -164,7 +164,7 @@ class RaftJournalTest {
   static RaftSettings with(
       RaftSettings s, long segment, long entries, long bytes, Duration interval) {
     return new RaftSettings(
-        s.clusterId(),
+        s.groupId(),
         s.nodeName(),
         s.storageDirectory(),
         s.members(),
@@ -346,7 +346,7 @@ class RaftJournalTest {
 
   private static RaftSettings withFirstMember(RaftSettings s, ClusterMember first) {
     return new RaftSettings(
-        s.clusterId(),
+        s.groupId(),
         s.nodeName(),
         s.storageDirectory(),
         List.of(first, s.members().get(1)),

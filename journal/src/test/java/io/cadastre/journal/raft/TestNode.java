@@ -43,7 +43,7 @@ final class TestNode implements AutoCloseable {
   TestNode(RaftSettings settings) {
     this.settings = settings;
     this.storage = settings.storageDirectory().getParent();
-    StoreSwap.complete(new StorageDirectory(storage), UUID.fromString(settings.clusterId()));
+    StoreSwap.complete(new StorageDirectory(storage), UUID.fromString(settings.groupId()));
     this.store =
         RocksInodeStore.open(
             storage.resolve("store"), new StoreSettings(8 << 20, 4 << 20, 16 << 20));

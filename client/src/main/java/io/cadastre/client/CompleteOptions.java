@@ -16,12 +16,8 @@ import java.util.OptionalLong;
  */
 public record CompleteOptions(
     OptionalLong size, long inodeId, boolean overwrite, OptionalInt mode) {
-  public static final CompleteOptions DEFAULT = new CompleteOptions(OptionalLong.empty(), 0);
-
-  /** Options without {@code overwrite}. */
-  public CompleteOptions(OptionalLong size, long inodeId) {
-    this(size, inodeId, false, OptionalInt.empty());
-  }
+  public static final CompleteOptions DEFAULT =
+      new CompleteOptions(OptionalLong.empty(), 0, false, OptionalInt.empty());
 
   public CompleteOptions withSize(long newSize) {
     return new CompleteOptions(OptionalLong.of(newSize), inodeId, overwrite, mode);

@@ -14,11 +14,7 @@ package io.cadastre.client;
  */
 public record DeleteOptions(
     boolean recursive, boolean cadastreOnly, boolean unchecked, long inodeId, String fingerprint) {
-  public static final DeleteOptions DEFAULT = new DeleteOptions(false, false, false, 0);
-
-  public DeleteOptions(boolean recursive, boolean cadastreOnly, boolean unchecked, long inodeId) {
-    this(recursive, cadastreOnly, unchecked, inodeId, "");
-  }
+  public static final DeleteOptions DEFAULT = new DeleteOptions(false, false, false, 0, "");
 
   public DeleteOptions withRecursive(boolean newRecursive) {
     return new DeleteOptions(newRecursive, cadastreOnly, unchecked, inodeId, fingerprint);

@@ -25,16 +25,10 @@ public record FileOptions(
     boolean complete,
     boolean overwrite) {
   public static final FileOptions DEFAULT =
-      new FileOptions(false, OptionalInt.empty(), Map.of(), false);
+      new FileOptions(false, OptionalInt.empty(), Map.of(), false, false);
 
   public FileOptions {
     xattrs = Map.copyOf(xattrs);
-  }
-
-  /** Options without {@code overwrite}. */
-  public FileOptions(
-      boolean parents, OptionalInt mode, Map<String, ByteString> xattrs, boolean complete) {
-    this(parents, mode, xattrs, complete, false);
   }
 
   public FileOptions withParents(boolean newParents) {

@@ -39,78 +39,23 @@ public record ListOptions(
     String startAfter,
     String prefix) {
   public static final ListOptions DEFAULT =
-      new ListOptions(ReadOptions.DEFAULT, false, 0, 0, ByteString.EMPTY, false);
+      new ListOptions(
+          ReadOptions.DEFAULT,
+          false,
+          0,
+          0,
+          ByteString.EMPTY,
+          false,
+          false,
+          OptionalLong.empty(),
+          "",
+          "");
 
   public ListOptions {
     Checks.require(pageEntries >= 0, "pageEntries", "0 (the master's choice) or more expected");
     Checks.require(limit >= 0, "limit", "0 (no limit) or more expected");
     Checks.require(startAfter != null, "startAfter", "a path or an empty string expected");
     Checks.require(prefix != null, "prefix", "the start of a name or an empty string expected");
-  }
-
-  /** A listing of all names. */
-  public ListOptions(
-      ReadOptions read,
-      boolean recursive,
-      int pageEntries,
-      long limit,
-      ByteString resumeToken,
-      boolean allowNewerView,
-      boolean totals,
-      OptionalLong skipOlderThanMillis,
-      String startAfter) {
-    this(
-        read,
-        recursive,
-        pageEntries,
-        limit,
-        resumeToken,
-        allowNewerView,
-        totals,
-        skipOlderThanMillis,
-        startAfter,
-        "");
-  }
-
-  /** A listing that begins at the first entry or at a token. */
-  public ListOptions(
-      ReadOptions read,
-      boolean recursive,
-      int pageEntries,
-      long limit,
-      ByteString resumeToken,
-      boolean allowNewerView,
-      boolean totals,
-      OptionalLong skipOlderThanMillis) {
-    this(
-        read,
-        recursive,
-        pageEntries,
-        limit,
-        resumeToken,
-        allowNewerView,
-        totals,
-        skipOlderThanMillis,
-        "");
-  }
-
-  /** A listing of all entries, without totals. */
-  public ListOptions(
-      ReadOptions read,
-      boolean recursive,
-      int pageEntries,
-      long limit,
-      ByteString resumeToken,
-      boolean allowNewerView) {
-    this(
-        read,
-        recursive,
-        pageEntries,
-        limit,
-        resumeToken,
-        allowNewerView,
-        false,
-        OptionalLong.empty());
   }
 
   public ListOptions withRead(ReadOptions newRead) {

@@ -20,23 +20,12 @@ public record MountChanges(
     List<String> remove,
     boolean acceptRoot,
     boolean activate) {
-  public static final MountChanges NONE = new MountChanges(Optional.empty(), Map.of(), List.of());
+  public static final MountChanges NONE =
+      new MountChanges(Optional.empty(), Map.of(), List.of(), false, false);
 
   public MountChanges {
     set = Map.copyOf(set);
     remove = List.copyOf(remove);
-  }
-
-  public MountChanges(Optional<Boolean> writable, Map<String, String> set, List<String> remove) {
-    this(writable, set, remove, false);
-  }
-
-  public MountChanges(
-      Optional<Boolean> writable,
-      Map<String, String> set,
-      List<String> remove,
-      boolean acceptRoot) {
-    this(writable, set, remove, acceptRoot, false);
   }
 
   public MountChanges withWritable(boolean newWritable) {

@@ -25,15 +25,12 @@ public record MountOptions(
     Optional<String> owner,
     Optional<String> group,
     OptionalInt mode) {
-  public static final MountOptions DEFAULT = new MountOptions(false, Map.of(), false);
+  public static final MountOptions DEFAULT =
+      new MountOptions(
+          false, Map.of(), false, Optional.empty(), Optional.empty(), OptionalInt.empty());
 
   public MountOptions {
     properties = Map.copyOf(properties);
-  }
-
-  /** Options that leave the owner, group and mode of the mount point at their defaults. */
-  public MountOptions(boolean writable, Map<String, String> properties, boolean shared) {
-    this(writable, properties, shared, Optional.empty(), Optional.empty(), OptionalInt.empty());
   }
 
   public MountOptions withWritable(boolean newWritable) {

@@ -40,32 +40,13 @@ public record ReadOptions(
           0,
           LoadType.LOAD_TYPE_DEFAULT,
           OptionalLong.empty(),
+          false,
           false);
 
   public ReadOptions {
     check(syncIntervalMillis, "syncIntervalMillis");
     check(defaultSyncIntervalMillis, "defaultSyncIntervalMillis");
     Checks.require(boundMillis >= 0, "boundMillis", "0 or more milliseconds expected");
-  }
-
-  /** Options without {@code freshTables}. */
-  public ReadOptions(
-      LoadType loadType,
-      OptionalLong syncIntervalMillis,
-      ReadLevel readLevel,
-      int boundMillis,
-      LoadType defaultLoadType,
-      OptionalLong defaultSyncIntervalMillis,
-      boolean allowStale) {
-    this(
-        loadType,
-        syncIntervalMillis,
-        readLevel,
-        boundMillis,
-        defaultLoadType,
-        defaultSyncIntervalMillis,
-        allowStale,
-        false);
   }
 
   private static void check(OptionalLong interval, String field) {

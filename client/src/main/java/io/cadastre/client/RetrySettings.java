@@ -15,7 +15,8 @@ public record RetrySettings(
     int maxBackoffMillis,
     int storeAttempts,
     Waiting waiting) {
-  public static final RetrySettings DEFAULT = new RetrySettings(true, 5, 1_000, 3);
+  public static final RetrySettings DEFAULT =
+      new RetrySettings(true, 5, 1_000, 3, Waiting.SILENTLY);
 
   public RetrySettings {
     Checks.require(initialBackoffMillis > 0, "initialBackoffMillis", "1 or more expected");
@@ -24,12 +25,6 @@ public record RetrySettings(
         "maxBackoffMillis",
         "at least initialBackoffMillis expected");
     Checks.require(storeAttempts > 0, "storeAttempts", "1 or more expected");
-  }
-
-  /** Creates settings with which calls wait for a leader until their timeout. */
-  public RetrySettings(
-      boolean enabled, int initialBackoffMillis, int maxBackoffMillis, int storeAttempts) {
-    this(enabled, initialBackoffMillis, maxBackoffMillis, storeAttempts, Waiting.SILENTLY);
   }
 
   public RetrySettings withEnabled(boolean newEnabled) {

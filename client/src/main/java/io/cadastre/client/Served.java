@@ -24,17 +24,6 @@ public record Served(
     String staleReason,
     long epoch,
     long skippedEntries) {
-  /** Creates an instance without skipped entries. */
-  public Served(
-      long stateIndex, long term, String node, int ageMillis, String staleReason, long epoch) {
-    this(stateIndex, term, node, ageMillis, staleReason, epoch, 0);
-  }
-
-  /** Creates an instance for a master that does not report its epoch. */
-  public Served(long stateIndex, long term, String node, int ageMillis, String staleReason) {
-    this(stateIndex, term, node, ageMillis, staleReason, 0);
-  }
-
   static Served of(ServedAt served, String frameNode) {
     String node = served.getNode().isEmpty() ? frameNode : served.getNode();
     return new Served(

@@ -98,7 +98,7 @@ final class ListStreamTest {
         ListStream stream = client.list("/d", ListOptions.DEFAULT.withPageEntries(PAGE_ENTRIES))) {
       assertThat(stream.hasNext()).isTrue();
       Page first = stream.next();
-      assertThat(first.served()).isEqualTo(new Served(77, 1, "m1", 0, ""));
+      assertThat(first.served()).isEqualTo(new Served(77, 1, "m1", 0, "", 0, 0));
       assertThat(first.resumeToken().toStringUtf8()).isEqualTo("0");
 
       assertThat(names(stream)).hasSize(99 * PAGE_ENTRIES).isSorted();

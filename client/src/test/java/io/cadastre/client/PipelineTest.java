@@ -45,7 +45,7 @@ final class PipelineTest {
       Answer<FileStatus> answer = client.getStatus("/a");
 
       assertThat(answer.value().getPath()).isEqualTo("/a");
-      assertThat(answer.served()).isEqualTo(new Served(1, 3, "m1", 0, ""));
+      assertThat(answer.served()).isEqualTo(new Served(1, 3, "m1", 0, "", 0, 0));
       client.exists("/b", ReadOptions.DEFAULT.withReadLevel(ReadLevel.SESSION));
       assertThat(client.lastSeenIndex()).isEqualTo(2);
       assertThat(master.calls().get(1).call().getSessionIndex()).isEqualTo(1);

@@ -95,11 +95,11 @@ public final class ClientFactory {
     Duration patience = deliberate ? Duration.ZERO : REFUSED_PATIENCE;
     int pauseMillis = (int) address.configuration().get(ConfigKeys.USER_RETRY_PAUSE_MAX).toMillis();
     return new RetrySettings(
-            true,
-            RetrySettings.DEFAULT.initialBackoffMillis(),
-            Math.max(RetrySettings.DEFAULT.initialBackoffMillis(), pauseMillis),
-            RetrySettings.DEFAULT.storeAttempts())
-        .withWaiting(new Waiting(patience, new WaitNotice(context, address, timeout, patience)));
+        true,
+        RetrySettings.DEFAULT.initialBackoffMillis(),
+        Math.max(RetrySettings.DEFAULT.initialBackoffMillis(), pauseMillis),
+        RetrySettings.DEFAULT.storeAttempts(),
+        new Waiting(patience, new WaitNotice(context, address, timeout, patience)));
   }
 
   static boolean isTimeoutTyped(CliContext context, ClusterAddress address) {

@@ -416,17 +416,6 @@ final class LocalUnderFileSystem implements UnderFileSystem {
   }
 
   @Override
-  public boolean supportsSymbolicLinks() {
-    return true;
-  }
-
-  /** Files are linked and then unlinked: see {@link FileMover}. */
-  @Override
-  public boolean supportsAtomicRename() {
-    return false;
-  }
-
-  @Override
   public void close() {
     closed = true;
     looks.close();

@@ -33,6 +33,11 @@ class LocalUnderFileSystemTest extends AbstractUnderFileSystemTest {
   }
 
   @Override
+  protected boolean supportsSymbolicLinks() {
+    return true;
+  }
+
+  @Override
   protected void linkOutside(String path, String target) throws IOException {
     Files.createSymbolicLink(root.resolve(path), Path.of(target));
   }

@@ -453,11 +453,6 @@ final class S3UnderFileSystem extends ObjectUnderFileSystem {
   }
 
   @Override
-  public boolean supportsAtomicRename() {
-    return false;
-  }
-
-  @Override
   public boolean supportsRenameInSteps() {
     return true;
   }
@@ -470,12 +465,6 @@ final class S3UnderFileSystem extends ObjectUnderFileSystem {
   @Override
   public boolean supportsReplaceInSteps() {
     return true;
-  }
-
-  /** For files; directories have nothing to compare. */
-  @Override
-  public boolean supportsConditionalMutations() {
-    return bucket.options().conditionsHold();
   }
 
   @Override

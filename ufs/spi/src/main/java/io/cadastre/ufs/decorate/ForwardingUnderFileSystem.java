@@ -300,11 +300,6 @@ abstract class ForwardingUnderFileSystem implements UnderFileSystem {
   }
 
   @Override
-  public boolean supportsSymbolicLinks() {
-    return store.supportsSymbolicLinks();
-  }
-
-  @Override
   public void checkMount(boolean writable, StoreDeadline deadline) {
     store.checkMount(writable, deadline);
   }
@@ -350,11 +345,6 @@ abstract class ForwardingUnderFileSystem implements UnderFileSystem {
   }
 
   @Override
-  public boolean supportsAtomicRename() {
-    return store.supportsAtomicRename();
-  }
-
-  @Override
   public boolean supportsRenameInSteps() {
     return store.supportsRenameInSteps();
   }
@@ -367,11 +357,6 @@ abstract class ForwardingUnderFileSystem implements UnderFileSystem {
   @Override
   public boolean supportsReplaceInSteps() {
     return store.supportsReplaceInSteps();
-  }
-
-  @Override
-  public boolean supportsConditionalMutations() {
-    return store.supportsConditionalMutations();
   }
 
   @Override

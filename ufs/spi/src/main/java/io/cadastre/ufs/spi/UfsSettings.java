@@ -72,29 +72,19 @@ public record UfsSettings(
     }
   }
 
-  /** Settings for a store that has its sort memory to itself. */
-  public UfsSettings(
-      Map<String, String> options,
-      long listingSortMemoryBytes,
-      int listingPageEntries,
-      Path spillDirectory,
-      Consumer<RequestCause> sent) {
-    this(
-        options,
-        listingSortMemoryBytes,
-        listingPageEntries,
-        spillDirectory,
-        sent,
-        Optional.empty());
-  }
-
   /** Settings whose requests are reported to nobody. */
   public UfsSettings(
       Map<String, String> options,
       long listingSortMemoryBytes,
       int listingPageEntries,
       Path spillDirectory) {
-    this(options, listingSortMemoryBytes, listingPageEntries, spillDirectory, UNREPORTED);
+    this(
+        options,
+        listingSortMemoryBytes,
+        listingPageEntries,
+        spillDirectory,
+        UNREPORTED,
+        Optional.empty());
   }
 
   /** Returns settings with the given options and default limits. */

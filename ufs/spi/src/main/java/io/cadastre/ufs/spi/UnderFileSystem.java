@@ -39,11 +39,11 @@ import java.util.Optional;
  * done as its method describes. No store keeps its own state to finish it later.
  *
  * <p><b>Conditions.</b> {@code expectedFingerprint} makes a mutation conditional on what the caller
- * last saw; null disables the check. If {@link #supportsConditionalMutations()} is true, the check
- * and the change are atomic. Otherwise the store compares just before the change, and another
- * program may act in between. In both cases, a mismatch is {@link UfsException.Kind#PRECONDITION}.
- * Only the content is compared, as defined by {@link #isSameContent}: a changed mode, or the
- * removal of another hard link, does not stop a delete or a rename.
+ * last saw; null disables the check. A store with conditional requests makes the check and the
+ * change atomic. Any other store compares just before the change, and another program may act in
+ * between. In both cases, a mismatch is {@link UfsException.Kind#PRECONDITION}. Only the content is
+ * compared, as defined by {@link #isSameContent}: a changed mode, or the removal of another hard
+ * link, does not stop a delete or a rename.
  */
 public interface UnderFileSystem extends AutoCloseable {
 
@@ -320,8 +320,8 @@ public interface UnderFileSystem extends AutoCloseable {
   /**
    * Moves a file, or a directory with its subtree. The destination must not exist, and its parent
    * must. The call is REFUSED if either path is the root, or if it would move a directory into
-   * itself. Unless {@link #supportsAtomicRename()} is true, a process that dies may leave both
-   * names, or a part of the subtree under each.
+   * itself. In a store without an atomic rename, a process that dies may leave both names, or a
+   * part of the subtree under each.
    *
    * @return the destination's new status
    * @throws UfsException ABSENT (no source, or no parent of the destination), EXISTS,
@@ -466,19 +466,9 @@ public interface UnderFileSystem extends AutoCloseable {
     return true;
   }
 
-  /** Whether the store has symbolic links. */
-  default boolean supportsSymbolicLinks() {
-    return false;
-  }
-
   /** Whether the store itself lists in byte order, so that {@code startAfter} saves work. */
   default boolean supportsOrderedListing() {
     return false;
-  }
-
-  /** Whether a rename is atomic, both across a crash and as seen by other programs. */
-  default boolean supportsAtomicRename() {
-    return true;
   }
 
   /** Whether a rename copies its source, and {@link #step} can do that in parts. */
@@ -496,11 +486,6 @@ public interface UnderFileSystem extends AutoCloseable {
 
   /** Whether a rename in steps honors {@link UfsStep#replaced()}. */
   default boolean supportsReplaceInSteps() {
-    return false;
-  }
-
-  /** Whether {@code expectedFingerprint} is checked in the same step as the change. */
-  default boolean supportsConditionalMutations() {
     return false;
   }
 

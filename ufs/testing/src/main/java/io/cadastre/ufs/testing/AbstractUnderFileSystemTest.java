@@ -58,6 +58,11 @@ public abstract class AbstractUnderFileSystemTest {
   /** Writes a file of this size as another program would. Its directory exists. */
   protected abstract void writeOutside(String path, int size) throws Exception;
 
+  /** Whether the store has symbolic links. */
+  protected boolean supportsSymbolicLinks() {
+    return false;
+  }
+
   /** Makes a symbolic link as another program would; called only if the store has links. */
   protected abstract void linkOutside(String path, String target) throws Exception;
 
@@ -263,7 +268,7 @@ public abstract class AbstractUnderFileSystemTest {
     directory("d");
     directory("d/sub");
     writeOutside("d/x", 3);
-    if (store.supportsSymbolicLinks()) {
+    if (supportsSymbolicLinks()) {
       linkOutside("d/link", "x");
     }
     for (UfsStatus entry : entries("d")) {
@@ -896,7 +901,7 @@ public abstract class AbstractUnderFileSystemTest {
 
   @Test
   void linksAreShownAndNotFollowed() throws Exception {
-    assumeTrue(store.supportsSymbolicLinks(), "the store has no symbolic links");
+    assumeTrue(supportsSymbolicLinks(), "the store has no symbolic links");
     directory("d");
     file("d/f");
     linkOutside("to-d", "d");

@@ -326,17 +326,7 @@ public final class MemoryUnderFileSystem implements UnderFileSystem {
   }
 
   @Override
-  public boolean supportsSymbolicLinks() {
-    return true;
-  }
-
-  @Override
   public boolean supportsOrderedListing() {
-    return true;
-  }
-
-  @Override
-  public boolean supportsConditionalMutations() {
     return true;
   }
 

@@ -26,6 +26,11 @@ class MemoryUnderFileSystemTest extends AbstractUnderFileSystemTest {
   }
 
   @Override
+  protected boolean supportsSymbolicLinks() {
+    return true;
+  }
+
+  @Override
   protected void linkOutside(String path, String target) {
     MemoryStore.named(name).symlink("some/root/" + path, target);
   }

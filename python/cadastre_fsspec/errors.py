@@ -6,6 +6,8 @@ import logging
 from contextlib import contextmanager
 from typing import Any, Iterator, NamedTuple
 
+from .version import FIELD, VERSION
+
 ERRORS: dict[str, type[OSError]] = {
     "NOT_FOUND": FileNotFoundError, "ALREADY_EXISTS": FileExistsError, "NOT_A_DIRECTORY": NotADirectoryError,
     "NOT_A_FILE": IsADirectoryError, "PERMISSION_DENIED": PermissionError, "INVALID_PATH": OSError}
@@ -14,6 +16,7 @@ _ERRNOS = {
     "PERMISSION_DENIED": errno.EACCES, "NOT_EMPTY": errno.ENOTEMPTY, "CROSS_MOUNT": errno.EXDEV, "READ_ONLY": errno.EROFS}
 # Codes that say nothing about an earlier attempt. Used only for masters of earlier releases, whose errors have no `outcome`.
 UNSETTLED = ("", "UNAUTHENTICATED", "OPERATION_ID_EXPIRED", "EPOCH_CHANGED", "UNSUPPORTED", "INTERNAL", "CORRUPT")
+OLDER_MASTER = "OLDER_MASTER"  # The code for a master that has refused this client's version.
 RETRIES = ("elsewhere", "later", "limited")
 
 
@@ -51,6 +54,9 @@ class Refusal(NamedTuple):
         code = error["code"]
         text = f"{error['message']} ({code})"
         context = error.get("context") or {}
+        if context.get("field") == FIELD:  # Not final, because this master has not checked whether another one has made the change.
+            return Refusal(OLDER_MASTER, f"A master is older than this client, which needs release {VERSION} or later. "
+                           "Upgrade all masters first, or use the package of their release", "never", "attempt_failed")
         if "stale" in context:
             text += ". If this path is cached, pass sync_interval=0 to compare it with the store first"
         final = status in (400, 403, 404, 409, 412, 413) and code not in UNSETTLED

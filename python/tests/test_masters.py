@@ -6,12 +6,13 @@ import socket
 import threading
 from email.message import Message
 from http.server import BaseHTTPRequestHandler, HTTPServer
+from pathlib import Path
 from types import SimpleNamespace
 from typing import Any, Callable, Iterator, Optional
 
 import pytest
 
-from cadastre_fsspec import CadastreFileSystem, NoAnswer
+from cadastre_fsspec import CadastreFileSystem, NoAnswer, version
 from cadastre_fsspec.cluster import masters
 from cadastre_fsspec.cluster.epochs import Epochs
 from conftest import Place
@@ -193,6 +194,27 @@ def test_masters_that_a_recovery_has_replaced_get_no_change(
     with pytest.raises(NoAnswer, match="has seen epoch 2"):
         fs.rm_file("/t")
     assert old.changes == []
+
+
+def test_one_older_master_stops_every_call(serve: Serve, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(Epochs, "GRACE_SECONDS", 60)
+    new = serve(of_epoch(1, "c"))
+    older = serve(error(400, "INVALID_ARGUMENT", retry="never", outcome="failed", context={"field": "clientVersion"}))
+    with pytest.raises(NoAnswer, match=f"{older.address}: A master is older than this client"):
+        CadastreFileSystem([new.address, older.address]).rm_file("/t")
+    assert new.changes == []
+    with pytest.raises(NoAnswer, match="A master is older than this client"):
+        CadastreFileSystem(older.address).exists("/t")
+
+
+def test_a_real_master_refuses_a_newer_client(fs: CadastreFileSystem, local: Place, monkeypatch: pytest.MonkeyPatch) -> None:
+    assert f'\nversion = "{version.VERSION}"' in (Path(__file__).parents[1] / "pyproject.toml").read_text()
+    with monkeypatch.context() as newer:
+        newer.setattr(masters, "VERSION", "10.0.0")
+        for call in (fs.ls, lambda path: fs._namespace.change("mkdir", path=path)):
+            with pytest.raises(NoAnswer, match="A master is older than this client"):
+                call(local.path + "/new")
+    assert not fs.exists(local.path + "/new")
 
 
 def test_two_recoveries_of_one_epoch_are_refused(serve: Serve, monkeypatch: pytest.MonkeyPatch) -> None:

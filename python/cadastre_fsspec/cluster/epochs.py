@@ -8,8 +8,9 @@ from contextlib import suppress
 from queue import Empty, SimpleQueue
 from typing import Any, Callable, NamedTuple
 
-from ..errors import NoAnswer, Refusal
+from ..errors import OLDER_MASTER, NoAnswer, Refusal
 from ..runtime.process import this_process
+from ..version import FIELD, VERSION
 
 
 class Epoch(NamedTuple):
@@ -27,7 +28,7 @@ class Epochs:
     """The epochs that the masters have reported. A client never uses a lower epoch than it has seen."""
 
     HEADER = "Cadastre-Epoch"
-    PROBE = "/v1/status?path=/&readLevel=local"  # Masters of earlier releases send no header, and report their epoch here.
+    PROBE = f"/v1/status?{FIELD}={VERSION}&path=/&readLevel=local"
     GRACE_SECONDS = 0.5
 
     def __init__(self, masters: list[str], send_probe: Callable[[str], Any]) -> None:
@@ -35,11 +36,13 @@ class Epochs:
         self._send_probe = send_probe
         self._reported: dict[str, Epoch] = {}  # A master leaves this when a request to it fails: it may have restarted.
         self._highest = Epoch()
+        self._older_master = ""
 
     def survey(self) -> None:
         """Asks all masters concurrently before the first request. After one has answered, waits briefly for the others."""
         if not (masters := self._unsurveyed):
             return
+        self._older_master = ""
         troubles: "SimpleQueue[str]" = SimpleQueue()
         for master in masters:
             threading.Thread(target=lambda each=master: troubles.put(self._probe(each)), daemon=True).start()
@@ -48,6 +51,8 @@ class Epochs:
             for _ in masters:
                 if not troubles.get(timeout=end and max(0, end - time.monotonic())):
                     end = end or time.monotonic() + self.GRACE_SECONDS
+        if self._older_master:  # The others may forward to that one.
+            raise NoAnswer(self._older_master)
         with this_process().lock:
             top = {master: epoch.group for master, epoch in self._reported.items() if epoch[:2] == self._highest[:2]}
             if len(set(top.values())) > 1:
@@ -61,6 +66,8 @@ class Epochs:
         try:
             with self._send_probe(master) as answer:
                 body = answer.read()
+            if answer.status == 400 and (refusal := Refusal.read(answer.status, answer.reason, body)).code == OLDER_MASTER:
+                self._older_master = f"{master}: {refusal.text}"
             if self.saw(master, answer.headers):
                 return ""
             if answer.status == 200:

@@ -11,6 +11,7 @@ from urllib import parse
 
 from ..errors import ERRORS, RETRIES, CutOff, Interrupted, NoAnswer, Refusal
 from ..runtime.process import this_process
+from ..version import FIELD, VERSION
 from .endpoint import NotSent, tls_context
 from .epochs import Epochs, Skipped
 from .identity import Identity
@@ -62,24 +63,23 @@ class Masters:
 
     def get(self, route: str, query: dict[str, str], headers: dict[str, str], read: Callable[[Any], T]) -> T:
         """Sends a GET. If `read` raises OSError or ValueError, the response was cut off and the request is repeated."""
-        return self._ask(f"{route}?{parse.urlencode(query)}", None, headers, read)
+        return self._ask(_target(route, query), None, headers, read)
 
     def query(self, route: str, body: dict[str, Any], headers: dict[str, str]) -> Any:
         """Sends a POST that changes nothing."""
-        return self._ask(route, json.dumps(body).encode(), headers | {"Content-Type": "application/json"}, json.load)
+        return self._ask(route, _json(body), headers | {"Content-Type": "application/json"}, json.load)
 
     @contextmanager
     def stream(self, route: str, query: dict[str, str], headers: dict[str, str]) -> Iterator[HTTPResponse]:
         """Sends a GET whose response stays open during the block. The request is repeated only until a response begins."""
         with ExitStack() as owner:
-            target = f"{route}?{parse.urlencode(query)}"
-            yield self._ask(target, None, headers, lambda response: cast(HTTPResponse, response), owner)
+            yield self._ask(_target(route, query), None, headers, lambda response: cast(HTTPResponse, response), owner)
 
     def post(self, route: str, body: dict[str, Any], headers: dict[str, str]) -> Any:
         """Sends a change, which takes effect at most once."""
         with this_process().operation_ids.change() as operation:
             headers = headers | operation | {"Content-Type": "application/json"}
-            return self._ask(route, json.dumps(body).encode(), headers, json.load)
+            return self._ask(route, _json(body), headers, json.load)
 
     def _ask(self, route: str, data: Optional[bytes], headers: dict[str, str], read: Callable[[Any], T],
              owner: Optional[ExitStack] = None) -> T:
@@ -202,6 +202,14 @@ class Masters:
         except (HTTPException, OSError):
             self._routing.failed(master)
             raise
+
+
+def _target(route: str, query: dict[str, str]) -> str:
+    return f"{route}?{parse.urlencode({FIELD: VERSION} | query)}"
+
+
+def _json(body: dict[str, Any]) -> bytes:
+    return json.dumps({FIELD: VERSION} | body).encode()
 
 
 class _Refused(Exception):

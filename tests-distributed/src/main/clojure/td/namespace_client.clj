@@ -167,6 +167,8 @@
       (.user (or user (System/getProperty "user.name")))
       (.callTimeout (Duration/ofMillis timeout-ms))
       (.retries (boolean retries?))
+      ;; With --release, the masters are older than this checkout's client. The client of --installation may lack the method.
+      (cond-> (System/getProperty "td.libraries") (.oldestRelease "0.1.0"))
       (.build)))
 
 (defn invoke-pinned

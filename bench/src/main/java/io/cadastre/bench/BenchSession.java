@@ -4,6 +4,7 @@ import io.cadastre.bench.cluster.ProcessCluster;
 import io.cadastre.bench.load.Workspace;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MetadataClientBuilder;
+import io.cadastre.core.version.Releases;
 import java.io.IOException;
 import java.time.Duration;
 
@@ -39,6 +40,7 @@ public final class BenchSession implements AutoCloseable {
   public static MetadataClientBuilder builder(ProcessCluster cluster) {
     return MetadataClient.builder()
         .masters(cluster.addresses())
+        .oldestRelease(Releases.PREVIOUS) // The masters of --baseline.
         .user(System.getProperty("user.name"))
         .callTimeout(CALL_TIMEOUT)
         .maxOutstanding(32_768);

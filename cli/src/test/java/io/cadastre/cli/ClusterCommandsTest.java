@@ -25,6 +25,7 @@ import io.cadastre.core.api.proto.SyncFailure;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.inode.proto.Xattr;
+import io.cadastre.core.version.Releases;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -525,6 +526,26 @@ final class ClusterCommandsTest {
         .containsExactly("/a/b%20c", "/d", "/e");
     assertThat(named.exit()).isEqualTo(2);
     assertThat(named.err()).contains("names the cluster 'other'", "--masters");
+  }
+
+  @Test
+  void onlyTheCommandsOfAnUpgradeAcceptThePreviousRelease() {
+    master.info = master.info.toBuilder().setVersion(Releases.PREVIOUS).build();
+    Result refused = cli.run("fs", "mkdir", "/a");
+    assertThat(refused.exit()).isEqualTo(2);
+    assertThat(refused.err())
+        .contains("runs release " + Releases.PREVIOUS, "Upgrade the cluster first");
+    assertThat(master.calls).isEmpty();
+
+    assertThat(cli.run("quorum", "info").exit()).isZero();
+    cli.run("fs", "mounts");
+    cli.run("fs", "update-mount", "--writable", "/a");
+    assertThat(master.calls)
+        .anyMatch(CallRequest::hasListMounts)
+        .anyMatch(CallRequest::hasUpdateMount);
+
+    master.info = master.info.toBuilder().setVersion("0.4.0").build();
+    assertThat(cli.run("health").err()).contains("runs release 0.4.0");
   }
 
   @Test

@@ -32,6 +32,7 @@ import io.cadastre.core.api.proto.ResponseFrame;
 import io.cadastre.core.api.proto.ServedAt;
 import io.cadastre.core.api.proto.StateHashResult;
 import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.version.Build;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
@@ -48,7 +49,7 @@ import java.util.function.Function;
 /** A master that leads alone and answers what a test tells it to; notes what it was asked. */
 public final class FakeMaster implements AutoCloseable {
   private final Server server;
-  private final NodeInfo info;
+  volatile NodeInfo info;
   final Queue<CallRequest> calls = new ConcurrentLinkedQueue<>();
   final Queue<RequestFrame> frames = new ConcurrentLinkedQueue<>();
   final Queue<ListRequest> lists = new ConcurrentLinkedQueue<>();
@@ -93,7 +94,13 @@ public final class FakeMaster implements AutoCloseable {
   static FakeMaster leader() throws IOException {
     return new FakeMaster(
         0,
-        NodeInfo.newBuilder().setNode("m1").setRole("LEADER").setTerm(3).setClusterId("c").build());
+        NodeInfo.newBuilder()
+            .setNode("m1")
+            .setVersion(Build.VERSION)
+            .setRole("LEADER")
+            .setTerm(3)
+            .setClusterId("c")
+            .build());
   }
 
   String address() {

@@ -4,6 +4,7 @@ import io.cadastre.core.api.proto.NodeInfo;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.ConfigScope;
 import io.cadastre.core.config.ConfigurationLoader;
+import io.cadastre.core.version.Build;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
@@ -34,6 +35,7 @@ public final class FakeServerMain {
     NodeInfo info =
         NodeInfo.newBuilder()
             .setNode(name)
+            .setVersion(Build.VERSION)
             .setClusterId(load(identity).getProperty("cluster-id"))
             .setPid(ProcessHandle.current().pid())
             .setRole(name.equals("m1") ? "LEADER" : "FOLLOWER")

@@ -72,6 +72,18 @@ final class CallErrors {
             + " see \"Old masters after a recovery\" in docs/operating/recovery.md");
   }
 
+  static MetadataException olderLeader(MasterChannel leader, String version, String needed) {
+    return new MetadataException(
+        ErrorCode.UNSUPPORTED,
+        "The leader "
+            + leader.address()
+            + " runs release "
+            + version
+            + ", but this client needs "
+            + needed
+            + " or later. Upgrade the cluster first, or use the client of its release");
+  }
+
   static MetadataException leftEpoch(MasterChannel master) {
     return new MetadataException(
             ErrorCode.UNAVAILABLE,

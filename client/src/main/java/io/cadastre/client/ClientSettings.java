@@ -15,6 +15,7 @@ import java.util.concurrent.Executor;
  * @param masters client addresses, host:port, at least one
  * @param caller who calls unless a view of the client says otherwise
  * @param clusterId the cluster that must answer; empty: any
+ * @param oldestRelease masters of older releases are not used
  * @param callTimeout how long a call may take in all, retries included
  * @param probeTimeout how long one question "who leads?" to one master may take
  * @param probePause pause between two questions to one master while nobody leads; up to four times
@@ -36,6 +37,7 @@ record ClientSettings(
     List<String> masters,
     CallerIdentity caller,
     String clusterId,
+    String oldestRelease,
     Duration callTimeout,
     Duration probeTimeout,
     Duration probePause,

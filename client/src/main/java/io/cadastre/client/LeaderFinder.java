@@ -6,6 +6,7 @@ import io.cadastre.core.api.proto.NodeInfo;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.time.Backoff;
+import io.cadastre.core.version.Releases;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
@@ -29,6 +30,9 @@ import java.util.function.BooleanSupplier;
  * out. A master with a lower epoch than any reported one is never used ({@link KnownEpochs}).
  * Before a client accepts its first leader, it waits briefly for the other masters, which may
  * report a higher epoch.
+ *
+ * <p>A leader that is older than {@link ClientSettings#oldestRelease} fails the calls, and such a
+ * follower gets no reads.
  */
 final class LeaderFinder {
   static final String LEADER_ROLE = "LEADER";
@@ -64,6 +68,9 @@ final class LeaderFinder {
   /** While the client makes calls, it probes the other masters this often to detect a recovery. */
   private static final long LOOK_AROUND_NANOS = 10_000_000_000L;
 
+  /** Masters up to this release hide their version from a caller without credentials. */
+  private static final String LAST_UNREPORTED_VERSION = "0.5.0";
+
   /** Called on the I/O thread. */
   interface Listener {
     /**
@@ -85,7 +92,7 @@ final class LeaderFinder {
     void onExcluded(MasterChannel master);
 
     /**
-     * None of the addresses can belong to a working master.
+     * None of the addresses can belong to a working master, or the leader cannot be used.
      *
      * @return whether all callers that waited for a leader got this error; if not, the search
      *     continues
@@ -137,6 +144,9 @@ final class LeaderFinder {
 
   /** The epoch that each master reported last, except for masters that this client must not use. */
   private final Map<MasterChannel, ClusterEpoch> reported = new HashMap<>();
+
+  /** The masters that are older than this client accepts, with their versions. */
+  private final Map<MasterChannel, String> tooOld = new HashMap<>();
 
   private Leader current;
 
@@ -301,10 +311,21 @@ final class LeaderFinder {
               roundTrips.put(master, took);
             }
             boolean usable = info != null && isUsable(master, ClusterEpoch.of(info));
-            listener.onAnswer(master, usable ? info : null, roundTrips.getOrDefault(master, took));
+            boolean serves = usable && isRecent(master, info.getVersion());
+            listener.onAnswer(master, serves ? info : null, roundTrips.getOrDefault(master, took));
             answered(master, info, usable, failure);
           });
     }
+  }
+
+  /** Records whether a master's release is one that this client accepts. */
+  private boolean isRecent(MasterChannel master, String version) {
+    tooOld.remove(master);
+    if (Releases.isOlder(
+        version.isEmpty() ? LAST_UNREPORTED_VERSION : version, settings.oldestRelease())) {
+      tooOld.put(master, version.isEmpty() ? LAST_UNREPORTED_VERSION + " or earlier" : version);
+    }
+    return !tooOld.containsKey(master);
   }
 
   /** Records the epoch that a master has reported. */
@@ -492,6 +513,12 @@ final class LeaderFinder {
   }
 
   private void accept(Leader leader) {
+    String old = tooOld.get(leader.master());
+    if (old != null) {
+      doubted = null;
+      giveUp(CallErrors.olderLeader(leader.master(), old, settings.oldestRelease()));
+      return;
+    }
     Leader previous = current;
     current = leader;
     leaderEpoch = reported.get(leader.master());

@@ -11,6 +11,8 @@ import io.cadastre.core.time.TimeSource;
 import io.cadastre.core.tls.ReloadingTls;
 import io.cadastre.core.tls.TlsFiles;
 import io.cadastre.core.user.ProcessUser;
+import io.cadastre.core.version.Build;
+import io.cadastre.core.version.Releases;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -26,6 +28,7 @@ public final class MetadataClientBuilder {
   private String user;
   private Supplier<List<String>> groups = List::of;
   private String clusterId = "";
+  private String oldestRelease = Build.VERSION;
   // After a failover, an interrupted change can lock its path for over 30 s.
   private Duration callTimeout = Duration.ofSeconds(60);
   private TimeSource time = TimeSource.system();
@@ -83,6 +86,20 @@ public final class MetadataClientBuilder {
    */
   public MetadataClientBuilder clusterId(String newClusterId) {
     clusterId = newClusterId;
+    return this;
+  }
+
+  /**
+   * Accepts masters from this release on, for a tool that runs during an upgrade. Such a master
+   * ignores the options that it does not know. By default, calls fail with UNSUPPORTED if the
+   * leader is older than this client.
+   *
+   * @param version such as {@code 0.5.0}
+   */
+  public MetadataClientBuilder oldestRelease(String version) {
+    Checks.require(
+        Releases.isVersion(version), "oldestRelease", "a version such as 1.2.3 expected");
+    oldestRelease = version;
     return this;
   }
 
@@ -287,6 +304,7 @@ public final class MetadataClientBuilder {
             masters,
             new CallerIdentity(caller(encrypted), groups.get()),
             session.clusterFor(clusterId),
+            oldestRelease,
             callTimeout,
             probeTimeout,
             probePause,

@@ -24,6 +24,7 @@ import io.cadastre.core.api.proto.RequestFrame;
 import io.cadastre.core.api.proto.ResponseFrame;
 import io.cadastre.core.api.proto.ServedAt;
 import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.version.Build;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -77,7 +78,13 @@ final class FakeMaster implements AutoCloseable {
   volatile boolean recording = true;
 
   private FakeMaster(String name) {
-    info = NodeInfo.newBuilder().setNode(name).setRole("FOLLOWER").setTerm(1).build();
+    info =
+        NodeInfo.newBuilder()
+            .setNode(name)
+            .setRole("FOLLOWER")
+            .setVersion(Build.VERSION)
+            .setTerm(1)
+            .build();
     try {
       server =
           NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))

@@ -9,6 +9,7 @@ import io.cadastre.core.config.DurationType;
 import io.cadastre.core.config.HostPort;
 import io.cadastre.core.tls.ReloadingTls;
 import io.cadastre.core.tls.TlsFiles;
+import io.cadastre.core.version.Releases;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +30,10 @@ public final class ClientFactory {
     return builder(context, address).build();
   }
 
-  /** What all commands have in common. */
+  /**
+   * What all commands have in common. Operators and the gateway need the cluster during its upgrade
+   * too.
+   */
   public static MetadataClientBuilder builder(CliContext context, ClusterAddress address) {
     return builder(context, address, Optional.ofNullable(context.options().user()));
   }
@@ -54,6 +58,7 @@ public final class ClientFactory {
     address.configuration().get(ConfigKeys.TOKEN).ifPresent(builder::token);
     return builder
         .masters(address.masters().stream().map(HostPort::toString).toList())
+        .oldestRelease(Releases.PREVIOUS)
         .user(user)
         .groups(
             () -> user.isEmpty() ? List.of() : SystemGroups.ofThisSystem(context.output()).of(user))

@@ -9,6 +9,8 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.core.version.Build;
+import io.cadastre.core.version.Releases;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Optional;
@@ -37,6 +39,9 @@ public abstract class ClusterCommand extends CliCommand {
             : ClientFactory.builderIgnoringTimeout(context(), address, actingUser());
     defaultTimeout()
         .ifPresent(timeout -> ClientFactory.defaultTimeout(builder, context(), address, timeout));
+    if (needsUpgradedCluster() && Releases.isVersion(Build.VERSION)) {
+      builder.oldestRelease(Build.VERSION);
+    }
     reading.ifPresent(options -> options.apply(builder, address.configuration()));
     try (MetadataClient client = builder.build()) {
       try {
@@ -77,6 +82,14 @@ public abstract class ClusterCommand extends CliCommand {
    * Looks at the options before anything is sent; throws a {@link CliFailure} if they are wrong.
    */
   protected void check() {}
+
+  /**
+   * Whether a leader of the previous release fails the command. Such a leader would ignore patterns
+   * and other new options of the commands below {@code fs}.
+   */
+  protected boolean needsUpgradedCluster() {
+    return spec().qualifiedName().contains(" fs ");
+  }
 
   /** How long this command waits without --timeout; empty: as long as a call may take. */
   protected Optional<Duration> defaultTimeout() {

@@ -19,6 +19,7 @@ import io.cadastre.core.config.HostPort;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.tls.TlsFiles;
+import io.cadastre.core.version.Releases;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -137,7 +138,8 @@ final class JournalFormatCommand extends CliCommand {
   private QuorumInfo runningCluster() {
     List<String> masters =
         ConfigKeys.MASTERS.parse(join, "--join").stream().map(HostPort::toString).toList();
-    MetadataClientBuilder builder = MetadataClient.builder().masters(masters);
+    MetadataClientBuilder builder =
+        MetadataClient.builder().masters(masters).oldestRelease(Releases.PREVIOUS);
     tls().ifPresent(builder::tls);
     if (context().options().timeout() != null) {
       builder.callTimeout(

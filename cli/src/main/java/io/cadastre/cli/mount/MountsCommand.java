@@ -39,6 +39,12 @@ public final class MountsCommand extends ClusterCommand {
       description = "Show only the mount that contains this path, and those below it.")
   private NamespacePath path = NamespacePath.ROOT;
 
+  /** Operators choose the sync intervals of their mounts before an upgrade. */
+  @Override
+  protected boolean needsUpgradedCluster() {
+    return false;
+  }
+
   @Override
   protected ExitCodes run(MetadataClient client) {
     MountTable table = client.listMountStates().value();

@@ -93,6 +93,12 @@ public final class UpdateMountCommand extends ClusterCommand {
     }
   }
 
+  /** Operators choose the sync intervals of their mounts before an upgrade. */
+  @Override
+  protected boolean needsUpgradedCluster() {
+    return false;
+  }
+
   @Override
   protected ExitCodes run(MetadataClient client) {
     Set<String> queued = inheriting(client, QUEUE);

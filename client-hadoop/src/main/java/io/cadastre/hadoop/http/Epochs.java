@@ -20,7 +20,7 @@ final class Epochs {
   private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
 
   /** Masters of earlier releases send no header, and report their epoch in this response. */
-  static final String PROBE = "/v1/status?path=/&readLevel=local";
+  static final String PROBE = "/v1/status" + ClientVersion.QUERY + "&path=/&readLevel=local";
 
   /** How long the first request waits for the other masters, after one has answered. */
   static final long GRACE_MILLIS = 500;
@@ -60,6 +60,7 @@ final class Epochs {
   private final long graceMillis;
   private final Object surveying = new Object();
   private volatile boolean surveyed;
+  private volatile IOException olderMaster;
 
   // Guarded by this. A master leaves the map when a request to it fails: it may have restarted.
   private final Map<String, Epoch> reported = new HashMap<>();
@@ -75,7 +76,8 @@ final class Epochs {
   /**
    * Asks all masters concurrently, once for the client.
    *
-   * @throws IOException if two recoveries have reached the highest epoch
+   * @throws IOException if two recoveries have reached the highest epoch, or if a master is older
+   *     than this client. The others may forward to that one
    */
   void survey() throws IOException {
     if (surveyed) {
@@ -83,7 +85,11 @@ final class Epochs {
     }
     synchronized (surveying) {
       if (!surveyed) {
+        olderMaster = null;
         probeAll();
+        if (olderMaster != null) {
+          throw olderMaster;
+        }
         requireOneGroup();
         surveyed = true;
       }
@@ -136,7 +142,10 @@ final class Epochs {
     try (Response answer = prober.probe(master)) {
       boolean ok = answer.status() == Response.OK;
       String body = answer.text();
-      if (answer.header(HEADER) != null) {
+      Refusal refusal = ok ? null : Refusal.of(answer.status(), body);
+      if (refusal != null && refusal.is(Refusal.OLDER_MASTER)) {
+        olderMaster = new IOException(master + ": " + refusal.getMessage());
+      } else if (answer.header(HEADER) != null) {
         saw(master, answer);
       } else if (ok) {
         Object number = Json.read(body).get("epoch");
@@ -144,7 +153,7 @@ final class Epochs {
             master,
             new Epoch(number instanceof Number ? ((Number) number).longValue() : 1, "", ""));
       } else if (answer.status() >= Response.FIRST_SERVER_ERROR) {
-        return Refusal.of(answer.status(), body).getMessage();
+        return refusal.getMessage();
       }
       return null;
     } catch (IOException e) {

@@ -11,6 +11,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLSocketFactory;
@@ -123,7 +124,10 @@ public final class Masters {
 
     long sequence = operationIds.open(headers);
     try {
-      byte[] json = Json.write(body).getBytes(StandardCharsets.UTF_8);
+      Map<String, Object> members = new LinkedHashMap<>();
+      members.put(ClientVersion.FIELD, ClientVersion.VERSION);
+      members.putAll(body);
+      byte[] json = Json.write(members).getBytes(StandardCharsets.UTF_8);
       return ask(new Request(route, headers, json), Masters::object);
     } finally {
       operationIds.close(sequence);
@@ -267,9 +271,9 @@ public final class Masters {
   }
 
   private static String query(Map<String, String> parameters) throws UnsupportedEncodingException {
-    StringBuilder query = new StringBuilder();
+    StringBuilder query = new StringBuilder(ClientVersion.QUERY);
     for (Map.Entry<String, String> parameter : parameters.entrySet()) {
-      query.append(query.length() == 0 ? '?' : '&').append(parameter.getKey()).append('=');
+      query.append('&').append(parameter.getKey()).append('=');
       query.append(URLEncoder.encode(parameter.getValue(), "UTF-8"));
     }
     return query.toString();

@@ -18,6 +18,9 @@ import org.apache.hadoop.security.AccessControlException;
 public final class Refusal extends IOException {
   private static final long serialVersionUID = 1;
 
+  /** The code for a master that has refused {@link ClientVersion}. */
+  static final String OLDER_MASTER = "OLDER_MASTER";
+
   /** Whether to send the request again. */
   public enum Retry {
     NEVER,
@@ -65,6 +68,16 @@ public final class Refusal extends IOException {
     String code = String.valueOf(error.get("code"));
     Object context = error.get("context");
     String message = String.valueOf(error.get("message"));
+    if (context instanceof Map && ClientVersion.FIELD.equals(((Map<?, ?>) context).get("field"))) {
+      // Not final, because this master has not checked whether another one has made the change.
+      return new Refusal(
+          OLDER_MASTER,
+          "A master is older than this client, which needs release "
+              + ClientVersion.VERSION
+              + " or later. Upgrade all masters first, or use the jar of their release",
+          Retry.NEVER,
+          false);
+    }
     if (!error.containsKey("retry")) {
       return new Refusal(
           code, message, retryWithoutAdvice(httpStatus), isFinalWithoutAdvice(httpStatus, code));

@@ -10,6 +10,7 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -80,6 +81,28 @@ class EpochsTest {
   @Test
   void anOldMasterOfAnEarlierReleaseGetsNoChangeEither() throws IOException {
     oldMasterGetsNoChange("");
+  }
+
+  @Test
+  void oneOlderMasterStopsEveryCall() throws IOException {
+    String refusal =
+        "{\"error\":{\"code\":\"INVALID_ARGUMENT\",\"context\":{\"field\":\"clientVersion\"}}}";
+    try (SocketServer older = new SocketServer(request -> SocketServer.response(400, refusal))) {
+      assertThatThrownBy(() -> client(master(1, "c"), older.address()).post("/v1/mkdir", Map.of()))
+          .hasMessageContaining(older.address() + ": A master is older than this client");
+      assertThat(changes).isEmpty();
+      assertThatThrownBy(() -> client(older.address()).get("/v1/mounts", Map.of()))
+          .hasMessageStartingWith("A master is older than this client");
+      assertThat(older.requests)
+          .allMatch(request -> request.target().contains(ClientVersion.QUERY));
+    }
+  }
+
+  @Test
+  void theVersionIsThatOfTheRootPom() {
+    assertThat(Path.of("..", "pom.xml"))
+        .content()
+        .contains("\n  <version>" + ClientVersion.VERSION + "</version>\n");
   }
 
   @Test

@@ -40,7 +40,8 @@ public final class Build {
   static String commitBeside(URL jar) {
     try {
       return Files.readString(Path.of(jar.toURI()).resolveSibling("commit.txt")).strip();
-    } catch (IOException | URISyntaxException e) {
+    } catch (IOException | URISyntaxException | RuntimeException e) {
+      // An application may load the Java client from a nested jar, whose URL is not a path.
       return "unknown";
     }
   }

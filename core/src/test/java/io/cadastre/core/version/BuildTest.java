@@ -3,6 +3,7 @@ package io.cadastre.core.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.URI;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,5 +26,11 @@ class BuildTest {
 
     Files.writeString(lib.resolve("commit.txt"), "0123abcd-dirty\n");
     assertThat(Build.commitBeside(jar)).isEqualTo("0123abcd-dirty");
+  }
+
+  @Test
+  void aNestedJarHasNoCommit() throws IOException {
+    assertThat(Build.commitBeside(URI.create("jar:file:/app.jar!/lib/core.jar").toURL()))
+        .isEqualTo("unknown");
   }
 }

@@ -128,7 +128,6 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
    */
   private static NodeInfo forDiscovery(NodeInfo info) {
     return info.toBuilder()
-        .clearVersion()
         .clearCommit()
         .clearPid()
         .clearFetchProblem()

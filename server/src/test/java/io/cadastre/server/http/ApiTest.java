@@ -181,6 +181,15 @@ class ApiTest {
   }
 
   @Test
+  void onlyANewerClientIsRefused() throws Exception {
+    assertThat(get("/v1/status?path=/&clientVersion=0.5.9").statusCode()).isEqualTo(200);
+    for (String version : List.of("10.0.0", "new")) {
+      HttpResponse<String> answer = get("/v1/status?unknown=1&clientVersion=" + version);
+      assertThat(((Map<?, ?>) error(answer, "context")).get("field")).isEqualTo("clientVersion");
+    }
+  }
+
+  @Test
   void aListingGoesOnBehindAnEntry() throws Exception {
     List<Object> paths =
         get("/v1/list?path=/data&limit=2&after=/data/a")

@@ -87,11 +87,11 @@ class UnauthenticatedCallerTest {
   @Test
   void nodeInfoHasOnlyWhatLeaderDiscoveryNeeds() throws Exception {
     NodeInfo full = nodeInfo(client(admin));
-    assertThat(full.getVersion()).isNotEmpty();
     assertThat(full.getPid()).isPositive();
 
     NodeInfo open = nodeInfo(client(anonymous));
     assertThat(open.getNode()).isEqualTo("m1");
+    assertThat(open.getVersion()).isNotEmpty().isEqualTo(full.getVersion());
     assertThat(open.getClusterId()).isEqualTo(full.getClusterId());
     assertThat(open.getAllFields().keySet())
         .map(field -> field.getName())
@@ -105,6 +105,7 @@ class UnauthenticatedCallerTest {
             "term",
             "leader",
             "leader_node",
+            "version",
             "applied_index",
             "started_millis");
 

@@ -17,6 +17,7 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.ErrorJson;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.json.JsonReader;
+import io.cadastre.core.version.Build;
 import io.cadastre.server.http.request.HttpStatus;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -159,7 +160,13 @@ final class ScriptedMaster implements AutoCloseable {
   private static final class Admin extends AdminServiceGrpc.AdminServiceImplBase {
     @Override
     public void getNodeInfo(NodeInfoRequest request, StreamObserver<NodeInfo> response) {
-      response.onNext(NodeInfo.newBuilder().setNode("m1").setRole("LEADER").setTerm(1).build());
+      response.onNext(
+          NodeInfo.newBuilder()
+              .setNode("m1")
+              .setVersion(Build.VERSION)
+              .setRole("LEADER")
+              .setTerm(1)
+              .build());
       response.onCompleted();
     }
   }

@@ -7,6 +7,8 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.JsonReader;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.core.version.Build;
+import io.cadastre.core.version.Releases;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -28,6 +30,12 @@ import java.util.regex.Pattern;
  * invalid value fails with INVALID_ARGUMENT, which names the field as the client did.
  */
 public final class Arguments {
+  /**
+   * Every route takes this field. It is not a header, because masters up to 0.5.0 refuse only an
+   * unknown field.
+   */
+  private static final String CLIENT_VERSION = "clientVersion";
+
   private static final long NEVER = -1;
   private static final char REPLACEMENT_CHARACTER = 0xfffd;
 
@@ -44,9 +52,14 @@ public final class Arguments {
   private Consumer<String> warnings = warning -> {};
 
   /**
-   * @throws MetadataException INVALID_ARGUMENT if a field is unknown, missing, or given twice
+   * @throws MetadataException INVALID_ARGUMENT if a field is unknown, missing, or given twice, or
+   *     if the client is newer than this master
    */
   private Arguments(Route route, Map<String, Object> sent) {
+    Object client = sent.remove(CLIENT_VERSION);
+    if (client != null && !client.equals(Build.VERSION)) {
+      checkClient(client.toString());
+    }
     sent.forEach(
         (name, value) -> {
           String current = field(route, name).orElseThrow(() -> unknown(route, name)).name();
@@ -65,6 +78,17 @@ public final class Arguments {
                 field.name() + " is missing: " + field.description())
             .with("field", field.name());
       }
+    }
+  }
+
+  private static void checkClient(String version) {
+    if (!Releases.isVersion(version)) {
+      throw MetadataException.invalid(CLIENT_VERSION, "expected a version, such as 1.2.3");
+    }
+    if (Releases.isOlder(Build.VERSION, version)) {
+      throw MetadataException.invalid(
+          CLIENT_VERSION,
+          "this master runs the older release " + Build.VERSION + "; upgrade all masters first");
     }
   }
 

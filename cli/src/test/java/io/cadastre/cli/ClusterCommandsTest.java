@@ -555,7 +555,7 @@ final class ClusterCommandsTest {
     Result result = cli.run("fs", "mount", "-p", "--check", "/a/d", "file:///s");
 
     assertThat(result.exit()).isEqualTo(2);
-    assertThat(result.err()).contains("upgrade the cluster");
+    assertThat(result.err()).contains("The request has no operation");
     assertThat(master.calls).isNotEmpty().allMatch(CallRequest::hasCheckMount);
   }
 

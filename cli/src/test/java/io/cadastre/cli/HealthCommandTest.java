@@ -20,7 +20,10 @@ final class HealthCommandTest {
   }
 
   private static QuorumMember.Builder member(String name, FakeMaster master) {
-    return QuorumMember.newBuilder().setNode(name).setClientAddress(master.address());
+    return QuorumMember.newBuilder()
+        .setNode(name)
+        .setClientAddress(master.address())
+        .setState("serving");
   }
 
   @Test
@@ -30,7 +33,7 @@ final class HealthCommandTest {
       leader.answer = call -> CallResponse.newBuilder().setExists(true);
       QuorumInfo.Builder quorum = QuorumInfo.newBuilder().setLeader("m1");
       for (String name : List.of("m1", "m2", "m3")) {
-        quorum.addMembers(member(name, leader).setState("serving"));
+        quorum.addMembers(member(name, leader));
       }
       leader.quorum = quorum.build();
       quorum.getMembersBuilder(1).setState("stalled");
@@ -52,14 +55,14 @@ final class HealthCommandTest {
   @Test
   void warningsAndMissingReportsDoNotChangeTheExitCode(@TempDir Path home) throws Exception {
     try (FakeMaster leader = FakeMaster.leader();
-        FakeMaster older = new FakeMaster(0, NodeInfo.getDefaultInstance());
+        FakeMaster other = new FakeMaster(0, NodeInfo.getDefaultInstance());
         FakeMaster failing = new FakeMaster(0, NodeInfo.getDefaultInstance())) {
       leader.answer = call -> CallResponse.newBuilder().setExists(true);
       leader.quorum =
           QuorumInfo.newBuilder()
               .setLeader("m1")
               .addMembers(member("m1", leader))
-              .addMembers(member("m2", older))
+              .addMembers(member("m2", other))
               .addMembers(member("m3", failing))
               .build();
       leader.report =
@@ -67,10 +70,10 @@ final class HealthCommandTest {
               .addLines(ReportLine.newBuilder().setSection("master").setValue("m1"))
               .addLines(warning("CERTIFICATE_EXPIRING", "Expires soon"))
               .build();
-      older.report =
+      other.report =
           Report.newBuilder()
-              .addLines(warning("", "Expires soon"))
-              .addLines(warning("", "Low disk"))
+              .addLines(warning("CERTIFICATE_EXPIRING", "Expires soon"))
+              .addLines(warning("DISK_LOW", "Low disk"))
               .build();
       failing.report = null;
       CliRunner cli = new CliRunner(home).variable("CADASTRE_MASTERS", leader.address());
@@ -91,7 +94,7 @@ final class HealthCommandTest {
           .contains(
               "'healthy':true",
               "{'master':'m1','code':'CERTIFICATE_EXPIRING','text':'Expires soon'}",
-              "{'master':'m2','text':'Low disk'}",
+              "{'master':'m2','code':'DISK_LOW','text':'Low disk'}",
               "'warningsUnknown':['m3']");
     }
   }

@@ -80,11 +80,7 @@ final class AdminCalls {
     }
   }
 
-  /**
-   * To the first master that is reachable and knows the method; a pinned view uses its master.
-   *
-   * @throws MetadataException UNSUPPORTED if all reachable masters are too old
-   */
+  /** To the first master that is reachable; a pinned view uses its master. */
   <Q, T> T atAny(MethodDescriptor<Q, T> method, Q request) {
     MetadataException failure = null;
     for (MasterChannel master : settings.pin() == null ? byResponse() : List.of(settings.pin())) {
@@ -93,12 +89,9 @@ final class AdminCalls {
       } catch (MetadataException e) {
         // A status with an error of Cadastre comes from the service, and has no gRPC code.
         boolean ofTransport = e.context().containsKey("grpc");
-        if (ofTransport && e.code() == ErrorCode.UNSUPPORTED) {
-          failure =
-              new MetadataException(
-                  ErrorCode.UNSUPPORTED,
-                  "The master " + master.address() + " is too old for this request; upgrade it");
-        } else if (!ofTransport || e.code() != ErrorCode.UNAVAILABLE) {
+        // UNSUPPORTED comes from the port of another service, such as Raft's.
+        if (!ofTransport
+            || (e.code() != ErrorCode.UNAVAILABLE && e.code() != ErrorCode.UNSUPPORTED)) {
           throw e;
         } else if (failure == null) {
           failure = e;

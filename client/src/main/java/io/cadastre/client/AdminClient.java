@@ -127,7 +127,7 @@ public final class AdminClient {
    * As {@link #resumeCheck}, but returns the progress of a running check after the given time.
    *
    * @param stateIndex 0 starts a new check
-   * @param period zero waits for the call's timeout, as masters of older releases always do
+   * @param period zero waits for the call's timeout
    */
   public CheckStateResult followCheck(long stateIndex, Duration period) {
     CheckStateRequest request =
@@ -255,8 +255,7 @@ public final class AdminClient {
    *
    * @return the clocks before the repair
    * @throws MetadataException INVALID_ARGUMENT if the clocks of the leader and of this machine
-   *     disagree; UNSUPPORTED if the masters are too old; OUTCOME_UNKNOWN if the time is still
-   *     wrong after the call's timeout
+   *     disagree; OUTCOME_UNKNOWN if the time is still wrong after the call's timeout
    */
   public RepairTimeResult repairTime() {
     long end = System.nanoTime() + call.timeout().toNanos();

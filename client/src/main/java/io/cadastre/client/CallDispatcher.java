@@ -206,7 +206,7 @@ final class CallDispatcher implements PipelinedConnection.Listener, LeaderFinder
 
   @Override
   public void onExcluded(MasterChannel master) {
-    replicas.refused(master, ErrorCode.UNAVAILABLE);
+    replicas.refused(master);
     // These streams were opened with a lower epoch in their header, so the master would serve them.
     for (Use use : Use.values()) {
       PipelinedConnection connection = connections.remove(new Target(master, use));
@@ -309,7 +309,7 @@ final class CallDispatcher implements PipelinedConnection.Listener, LeaderFinder
       }
       if (advice.retry() == RetryAdvice.Retry.ELSEWHERE && call.settings.pin() == null) {
         finder.lost(master, error.context().getOrDefault(ErrorInfos.LEADER, ""));
-        refusedIfReplica(call, master, error.code());
+        refusedIfReplica(call, master);
       }
       follow(call, policy.afterError(call.state(), error));
       return;
@@ -349,9 +349,9 @@ final class CallDispatcher implements PipelinedConnection.Listener, LeaderFinder
     }
   }
 
-  private void refusedIfReplica(PendingCall<?> call, MasterChannel master, ErrorCode code) {
+  private void refusedIfReplica(PendingCall<?> call, MasterChannel master) {
     if (call.atReplica) {
-      replicas.refused(master, code);
+      replicas.refused(master);
       call.refusals++;
     }
   }
@@ -381,7 +381,7 @@ final class CallDispatcher implements PipelinedConnection.Listener, LeaderFinder
       }
       call.sent &= !refused;
       call.lost();
-      refusedIfReplica(call, connection.master(), cause.code());
+      refusedIfReplica(call, connection.master());
       call.lastError = cause;
       follow(
           call,

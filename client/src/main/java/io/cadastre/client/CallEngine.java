@@ -34,7 +34,6 @@ final class CallEngine {
   private final SeenIndex seen;
   private final KnownEpochs epochs;
   private final CallDispatcher dispatcher;
-  private final ShortListings shortListings;
   private final ConcurrentLinkedQueue<PendingCall<?>> submitted = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private final AtomicInteger outstanding = new AtomicInteger();
@@ -52,11 +51,6 @@ final class CallEngine {
     this.dispatcher =
         new CallDispatcher(
             settings, loop, masters, seen, epochs, done -> outstanding.decrementAndGet());
-    this.shortListings = new ShortListings(this, settings.time());
-  }
-
-  ShortListings shortListings() {
-    return shortListings;
   }
 
   ClientSettings settings() {
@@ -231,8 +225,8 @@ final class CallEngine {
   }
 
   /** Records that a follower has refused such a read, or has disconnected. */
-  void replicaRefused(MasterChannel master, ErrorCode code) {
-    loop.later(() -> dispatcher.replicas().refused(master, code));
+  void replicaRefused(MasterChannel master) {
+    loop.later(() -> dispatcher.replicas().refused(master));
   }
 
   /**

@@ -10,7 +10,6 @@ import java.util.OptionalLong;
  * @param inodeId the id of the inode that must be at the path; 0 accepts any inode
  * @param overwrite create or replace the entry, and missing parents, from the object that is in the
  *     store now. Only in an object store. Cannot be combined with {@code size} or {@code inodeId}.
- *     A master of a release without this option ignores it
  * @param mode with {@code overwrite}: the POSIX permission bits of the new entry. If empty, a
  *     replaced file keeps its owner, group and mode
  */

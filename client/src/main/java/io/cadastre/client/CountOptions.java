@@ -1,7 +1,7 @@
 package io.cadastre.client;
 
 /**
- * Options for counting a subtree. A master of a release without one of these options ignores it.
+ * Options for counting a subtree.
  *
  * @param read the sync settings and the read level
  * @param largest also return this many of the directory's entries, those with the most bytes; at

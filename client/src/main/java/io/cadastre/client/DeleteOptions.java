@@ -9,8 +9,7 @@ package io.cadastre.client;
  * @param inodeId the id that the inode at the path must have, or the call fails with INODE_CHANGED;
  *     0 accepts any
  * @param fingerprint the file must still have the contents that it had when its status showed this
- *     fingerprint, or the call fails with INODE_CHANGED; empty accepts any. Masters before 0.3.0
- *     ignore it.
+ *     fingerprint, or the call fails with INODE_CHANGED; empty accepts any
  */
 public record DeleteOptions(
     boolean recursive, boolean cadastreOnly, boolean unchecked, long inodeId, String fingerprint) {

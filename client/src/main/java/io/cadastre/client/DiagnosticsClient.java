@@ -20,8 +20,7 @@ import java.util.Optional;
 
 /**
  * Inspects single masters, and needs no leader: {@link AdminClient#diagnostics}. A master is given
- * as host:port. Calls block, are not retried, and fail with UNSUPPORTED on masters of older
- * releases. Thread-safe.
+ * as host:port. Calls block, and are not retried. Thread-safe.
  */
 public final class DiagnosticsClient {
   private static final int PREFETCHED_CHUNKS = 4;

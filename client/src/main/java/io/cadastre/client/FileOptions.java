@@ -15,8 +15,7 @@ import java.util.OptionalInt;
  *     store URI with inode id 0. No entry is created for the file, and an existing one stays until
  *     it is completed with {@link CompleteOptions#overwrite}. In other stores, an existing file
  *     gives PERMISSION_DENIED instead of ALREADY_EXISTS if the caller may not write it. Cannot be
- *     combined with {@code complete} or {@code xattrs}. A master of a release without this option
- *     ignores it
+ *     combined with {@code complete} or {@code xattrs}.
  */
 public record FileOptions(
     boolean parents,

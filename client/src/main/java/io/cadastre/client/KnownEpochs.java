@@ -73,7 +73,10 @@ final class KnownEpochs implements ClientInterceptor {
     return shown.supersedes(known);
   }
 
-  /** Whether a response is of a lower epoch. Masters of earlier releases ignore the header. */
+  /**
+   * Whether a response is of a lower epoch. Its stream may have been opened before this client saw
+   * the higher one.
+   */
   boolean supersedes(ServedAt served) {
     ClusterEpoch known = current;
     return known != null

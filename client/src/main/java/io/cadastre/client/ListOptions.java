@@ -22,8 +22,7 @@ import java.util.OptionalLong;
  * @param skipOlderThanMillis the master may omit entries that were modified before this time. It
  *     skips only the directories that hold nothing newer, so the caller must still filter
  * @param startAfter begins after this entry, which need not exist: a path below the directory,
- *     absolute or relative; empty to begin at the first entry. The listing syncs like any other. It
- *     fails with UNSUPPORTED if a master of an earlier release sends the entries before it
+ *     absolute or relative; empty to begin at the first entry. The listing syncs like any other.
  * @param prefix lists only the entries whose names begin with this text, and syncs only those of a
  *     large directory; not with {@code recursive}
  */

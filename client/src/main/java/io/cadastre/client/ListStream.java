@@ -10,8 +10,6 @@ import io.cadastre.core.block.FrameReader;
 import io.cadastre.core.block.Frames;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.core.path.NamespacePath;
-import io.cadastre.core.path.StartAfter;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -94,7 +92,7 @@ public final class ListStream implements Iterator<Page>, AutoCloseable {
   private Page fetch() {
     long start = System.nanoTime();
     if (token.isEmpty() && pattern.isEmpty()) {
-      Optional<Page> only = engine.shortListings().request(path, options, call);
+      Optional<Page> only = ShortListings.request(engine, path, options, call);
       if (only.isPresent()) {
         return only.get();
       }
@@ -125,43 +123,10 @@ public final class ListStream implements Iterator<Page>, AutoCloseable {
       throw ErrorInfos.toException(page.getError());
     }
     List<FileStatus> entries = FrameReader.entries(page);
-    if (!options.prefix().isEmpty()) {
-      entries = withPrefix(entries);
-    }
-    checkStart(entries);
     Served served = Served.of(page.getServed(), "");
     engine.saw(page.getServed(), call);
     stream.delivered(served);
     return new Page(entries, served, page.getResumeToken(), page.getNewerView(), page.getLast());
-  }
-
-  /** A master of an earlier release ignores the prefix, and so applies a limit to all names. */
-  private List<FileStatus> withPrefix(List<FileStatus> entries) {
-    List<FileStatus> named =
-        entries.stream().filter(entry -> entry.getName().startsWith(options.prefix())).toList();
-    if (options.limit() > 0 && named.size() < entries.size()) {
-      throw new MetadataException(
-          ErrorCode.UNSUPPORTED,
-          "This master does not support a prefix with a limit; upgrade the cluster");
-    }
-    return named;
-  }
-
-  /** A master of an earlier release ignores the field, and begins at the first entry. */
-  private void checkStart(List<FileStatus> entries) {
-    if (options.startAfter().isEmpty() || !token.isEmpty() || entries.isEmpty()) {
-      return;
-    }
-    NamespacePath directory = NamespacePath.of(path);
-    NamespacePath after = StartAfter.resolve(directory, options.startAfter(), "startAfter");
-    NamespacePath first =
-        entries.get(0).getPath().isEmpty()
-            ? directory.child(entries.get(0).getName())
-            : NamespacePath.of(entries.get(0).getPath());
-    if (first.compareTo(after) <= 0) {
-      throw new MetadataException(
-          ErrorCode.UNSUPPORTED, "This master does not support startAfter; upgrade the cluster");
-    }
   }
 
   private ListRequest request() {

@@ -77,7 +77,7 @@ final class ListingStream extends LeaderStream<ListRequest, ListPage> {
   void lost(Leader master, MetadataException error) {
     super.lost(master, error);
     if (master.term() == 0) {
-      engine.replicaRefused(master.master(), error.code());
+      engine.replicaRefused(master.master());
     }
     // One that broke off may still have the view, and is asked for it once more.
     if (!answered) {

@@ -16,7 +16,6 @@ import io.cadastre.core.api.proto.ReadLevel;
 import io.cadastre.core.api.proto.TaskList;
 import io.cadastre.core.api.proto.TokenList;
 import io.cadastre.core.config.ReadFrom;
-import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.token.AccessToken;
 import java.time.Duration;
@@ -265,7 +264,7 @@ public final class MetadataClient implements AutoCloseable {
   /**
    * Ends an upload that {@link FileOptions#withOverwrite} has begun in an object store, so that
    * reads stop checking its key. Call it only if no request that publishes the object can still
-   * arrive. Masters before 0.3.0 refuse it, and let the upload expire.
+   * arrive.
    */
   public Answer<Done> abortUpload(String path) {
     return call(Operation.abortUpload(path));
@@ -273,8 +272,7 @@ public final class MetadataClient implements AutoCloseable {
 
   /**
    * Begins up to 1,000 uploads to one bucket's mount, or none: checks the permissions, and creates
-   * the missing parents. Existing files stay until {@link #commitUploads}. Masters before 0.4.0
-   * refuse it.
+   * the missing parents. Existing files stay until {@link #commitUploads}.
    */
   public Answer<Done> beginUploads(List<String> paths) {
     return call(Operation.beginUploads(paths));
@@ -295,8 +293,7 @@ public final class MetadataClient implements AutoCloseable {
 
   /**
    * Reports up to 1,000 paths that another program has created, changed or deleted in a store. The
-   * next access syncs them, and so does the leader in the background. Masters before 0.3.0 refuse
-   * it.
+   * next access syncs them, and so does the leader in the background.
    *
    * @param recursive whether everything below the paths may have changed too
    */
@@ -337,20 +334,9 @@ public final class MetadataClient implements AutoCloseable {
    * Has every master try what a mount needs from its store; only the leader tests writes. The
    * report's masters show which were not checked. A failed check is part of the report, and not an
    * exception. The checks end within this client's timeout. Only for superusers.
-   *
-   * @throws MetadataException UNSUPPORTED if the leader runs an earlier release
    */
   public Answer<MountCheckReport> checkMount(MountCheckRequest request) {
-    try {
-      return call(Operation.checkMount(request));
-    } catch (MetadataException e) {
-      throw e.code() == ErrorCode.UNSUPPORTED
-          ? new MetadataException(
-              ErrorCode.UNSUPPORTED,
-              "The leader runs a release that cannot check mounts; upgrade the cluster",
-              e)
-          : e;
-    }
+    return call(Operation.checkMount(request));
   }
 
   public Answer<MountTable> listMounts() {

@@ -1,7 +1,5 @@
 package io.cadastre.client;
 
-import io.cadastre.core.mount.MountOption;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -55,18 +53,5 @@ public record MountOptions(
 
   public MountOptions withMode(int newMode) {
     return new MountOptions(writable, properties, shared, owner, group, OptionalInt.of(newMode));
-  }
-
-  /**
-   * The options to send. A master of an older release would ignore owner, group and mode, and leave
-   * the mount open to all users. It refuses the option for inheritance, so its default is spelled
-   * out.
-   */
-  Map<String, String> sentProperties() {
-    Map<String, String> sent = new HashMap<>(properties);
-    if (owner.isPresent() || group.isPresent() || mode.isPresent()) {
-      sent.putIfAbsent(MountOption.INHERIT, "true");
-    }
-    return sent;
   }
 }

@@ -315,7 +315,7 @@ public final class Operation<T> {
             .setStoreUri(storeUri)
             .setWritable(options.writable())
             .setShared(options.shared())
-            .addAllOptions(mountOptions(options.sentProperties()));
+            .addAllOptions(mountOptions(options.properties()));
     options.owner().ifPresent(mount::setOwner);
     options.group().ifPresent(mount::setGroup);
     options.mode().ifPresent(mount::setMode);

@@ -74,18 +74,6 @@ public final class ReadOnlyControl {
   }
 
   private <T> T call(Operation<T> operation) {
-    try {
-      return client.call(operation).value();
-    } catch (MetadataException e) {
-      // A leader that knows the switch names the cluster's format level.
-      if (e.code() == ErrorCode.UNSUPPORTED && !e.context().containsKey("format level")) {
-        throw new MetadataException(
-            ErrorCode.UNSUPPORTED,
-            "The leader runs a release without the read-only switch, so the cluster is writable."
-                + " Upgrade all masters first",
-            e);
-      }
-      throw e;
-    }
+    return client.call(operation).value();
   }
 }

@@ -20,8 +20,7 @@ import java.util.OptionalLong;
  *     known metadata with a {@link Served#staleReason} instead of failing
  * @param freshTables whatever the interval, compare the logs of Delta, Iceberg, Hudi, Paimon, Lance
  *     and Spark's file sink with the store on every access, and likewise everything else inside
- *     such a table except for the status of a known data file. A master of a release without this
- *     option ignores it
+ *     such a table except for the status of a known data file.
  */
 public record ReadOptions(
     LoadType loadType,

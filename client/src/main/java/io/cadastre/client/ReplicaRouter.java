@@ -2,7 +2,6 @@ package io.cadastre.client;
 
 import io.cadastre.core.api.GroupIds;
 import io.cadastre.core.api.proto.NodeInfo;
-import io.cadastre.core.error.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -25,9 +24,6 @@ final class ReplicaRouter {
 
   /** How long a master is avoided after it has refused a read, or is gone. */
   private static final long LEFT_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-  /** How long a master is avoided if its release serves reads only on the leader. */
-  private static final long OLDER_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /** How often to check for due probes, so that not every read iterates over all masters. */
   private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -147,11 +143,11 @@ final class ReplicaRouter {
     choose();
   }
 
-  /** Records that a master has refused a read with this code, disconnected, or timed out. */
-  void refused(String master, ErrorCode code, long nowNanos) {
+  /** Records that a master has refused a read, disconnected, or timed out. */
+  void refused(String master, long nowNanos) {
     Replica replica = replica(master, nowNanos);
     replica.left = true;
-    replica.leaveUntil(nowNanos + (code == ErrorCode.NOT_LEADER ? OLDER_NANOS : LEFT_NANOS));
+    replica.leaveUntil(nowNanos + LEFT_NANOS);
     choose();
   }
 

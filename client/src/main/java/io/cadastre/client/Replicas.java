@@ -1,7 +1,6 @@
 package io.cadastre.client;
 
 import io.cadastre.core.api.proto.NodeInfo;
-import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.time.TimeSource;
 import java.util.Optional;
 
@@ -55,8 +54,8 @@ final class Replicas {
   }
 
   /** One of them refused a read, or is gone. */
-  void refused(MasterChannel master, ErrorCode code) {
-    router.refused(master.address(), code, System.nanoTime());
+  void refused(MasterChannel master) {
+    router.refused(master.address(), System.nanoTime());
   }
 
   /**
@@ -66,7 +65,7 @@ final class Replicas {
    */
   void heard(MasterChannel master, NodeInfo info, long roundTripNanos) {
     if (info == null) {
-      refused(master, ErrorCode.UNAVAILABLE);
+      refused(master);
     } else {
       router.heard(master.address(), info, roundTripNanos, System.nanoTime());
     }

@@ -11,8 +11,7 @@ import io.cadastre.core.api.proto.ServedAt;
  * @param ageMillis how far the result may lag behind the newest state; 0 for linearizable reads,
  *     and -1 if it is unknown because the master has not heard from a leader yet
  * @param staleReason why the result could not be compared with its store; empty if it is not stale
- * @param epoch the cluster epoch that the state index belongs to; 0 if the master does not report
- *     it
+ * @param epoch the cluster epoch that the state index belongs to
  * @param skippedEntries how many entries of the stores a listing, count or feed leaves out, because
  *     the namespace cannot hold them; {@code staleReason} names one
  */

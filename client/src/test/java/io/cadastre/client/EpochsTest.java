@@ -142,7 +142,7 @@ class EpochsTest {
     FakeMaster master = master("m1", 2, "g").leads(1);
     MetadataClient client = client(Clients.of(master));
     client.exists("/a");
-    // As an old master of an earlier release at the same address would answer.
+    // As an old master would answer on a stream without the header.
     servesIn(master, 1);
 
     assertThat(failureOf(() -> client.withTimeout(SHORT).exists("/a"))).isNotNull();

@@ -2,7 +2,6 @@ package io.cadastre.client;
 
 import static io.cadastre.client.Clients.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
@@ -184,19 +183,6 @@ final class ListStreamTest {
     assertThat(requests.get(1).getResumeToken().toStringUtf8()).isEqualTo("39");
     // In all: the token says how many came before.
     assertThat(requests.get(1).getLimit()).isEqualTo(1_000_000);
-  }
-
-  @Test
-  void aMasterThatIgnoresStartAfterFailsTheListing() {
-    one.lister =
-        (request, out) -> {
-          out.onNext(page(0, true));
-          out.onCompleted();
-        };
-    try (MetadataClient client = Clients.of(one).build();
-        ListStream stream = client.list("/d", ListOptions.DEFAULT.withStartAfter("00000-000"))) {
-      assertThatThrownBy(stream::next).hasMessageContaining("does not support startAfter");
-    }
   }
 
   /** Such as a master of another make: nothing but the limit can say what came before. */

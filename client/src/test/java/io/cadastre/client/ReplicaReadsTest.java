@@ -184,8 +184,8 @@ final class ReplicaReadsTest {
     assertThat(second).isNotIn(first, "m1");
     assertThat(received(leader)).isEmpty();
 
-    FakeMaster older = named(second);
-    older.follows(leader.address());
+    FakeMaster refusing = named(second);
+    refusing.follows(leader.address());
     assertThat(client.exists("/c").served().node()).isEqualTo("m1");
     assertThat(received(leader)).hasSize(1);
   }

@@ -3,7 +3,6 @@ package io.cadastre.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.core.api.proto.NodeInfo;
-import io.cadastre.core.error.ErrorCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -128,7 +127,7 @@ final class ReplicaRouterTest {
   void aMasterThatRefusesIsLeftForASecondAndAsksItselfBackIn() {
     allServe();
     String first = router.chosen();
-    router.refused(first, ErrorCode.UNAVAILABLE, now);
+    router.refused(first, now);
     String second = router.chosen();
     assertThat(second).isNotNull().isNotEqualTo(first);
 
@@ -147,7 +146,7 @@ final class ReplicaRouterTest {
   void aMasterThatIsGoneIsNotAskedToReadBeforeItHasAnsweredAgain() {
     allServe();
     String first = router.chosen();
-    router.refused(first, ErrorCode.UNAVAILABLE, now);
+    router.refused(first, now);
     pass(Duration.ofSeconds(60));
     assertThat(look("h1:1")).contains(first);
 
@@ -155,24 +154,9 @@ final class ReplicaRouterTest {
   }
 
   @Test
-  void anOlderReleaseIsLeftForLonger() {
-    allServe();
-    List.of("h2:1", "h3:1", "h4:1").forEach(m -> router.refused(m, ErrorCode.NOT_LEADER, now));
-    assertThat(router.chosen()).isNull();
-
-    pass(Duration.ofSeconds(29));
-    assertThat(look("h2:1", "h3:1", "h4:1")).containsExactly(LEADER);
-    assertThat(router.chosen()).isNull();
-
-    pass(Duration.ofSeconds(1));
-    look("h2:1");
-    assertThat(router.chosen()).isEqualTo("h2:1");
-  }
-
-  @Test
   void inANewTermAllAreAskedAnew() {
     allServe();
-    List.of("h2:1", "h3:1", "h4:1").forEach(m -> router.refused(m, ErrorCode.UNAVAILABLE, now));
+    List.of("h2:1", "h3:1", "h4:1").forEach(m -> router.refused(m, now));
     says("h2:1", "c", "LEADER", Duration.ofMillis(2));
     router.leads("h2:1", 2, now);
 

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.api.proto.ListPage;
 import io.cadastre.core.error.ErrorCode;
-import io.cadastre.core.testing.ManualTimeSource;
-import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -16,8 +14,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(300)
 final class ShortListingsTest {
   private final FakeMaster master = FakeMaster.leader("m1", 1);
-  private final ManualTimeSource time = new ManualTimeSource();
-  private final MetadataClient client = Clients.of(master).time(time).build();
+  private final MetadataClient client = Clients.of(master).build();
 
   @BeforeEach
   void serve() {
@@ -47,19 +44,6 @@ final class ShortListingsTest {
     assertThat(source(plain.withLimit(5))).isEqualTo("stream");
     assertThat(source(plain.withTotals(true))).isEqualTo("stream");
     assertThat(source(plain.withStartAfter("a"))).isEqualTo("stream");
-  }
-
-  @Test
-  void aMasterOfAnEarlierReleaseGetsOneAttemptAMinute() {
-    master.handler = call -> master.error(call, ErrorCode.UNSUPPORTED);
-    assertThat(source(ListOptions.DEFAULT)).isEqualTo("stream");
-    assertThat(source(ListOptions.DEFAULT)).isEqualTo("stream");
-    assertThat(master.received).hasSize(1);
-
-    serveCalls();
-    time.advance(Duration.ofMinutes(1));
-
-    assertThat(source(ListOptions.DEFAULT)).isEqualTo("call");
   }
 
   @Test

@@ -68,9 +68,7 @@ public final class CheckOptions {
                   check.getName(),
                   text.replaceAll("\\s*\\R\\s*", " "))));
     }
-    if (report.getMastersCount() == 0) {
-      output.line("Masters: only the leader was checked, because it runs a release before 0.5.0");
-    } else if (report.getMastersCount() > 1) {
+    if (report.getMastersCount() > 1) {
       output.line(masters(report.getMastersList()));
     }
     output.line(

@@ -5,7 +5,6 @@ import io.cadastre.core.api.BundleFile;
 import io.cadastre.core.api.proto.BundleFileRequest;
 import io.cadastre.core.api.proto.MasterSettings;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.core.secret.Redactor;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -76,11 +75,7 @@ final class BundleCollector {
     List<String> names = settings.keySet().stream().map(Master::name).toList();
     archive.add(SETTINGS, SettingsText.lines(SettingComparison.of(settings), names));
     for (Map.Entry<Master, MetadataException> failure : survey.failed().entrySet()) {
-      Master master = failure.getKey();
-      missing.add(new Missing(master, ALL_FILES, false, failure.getValue()));
-      if (EachMasterCommand.isOlderRelease(failure.getValue())) {
-        attempt(master, BundleFile.REPORT.fileName(), () -> olderReport(master));
-      }
+      missing.add(new Missing(failure.getKey(), ALL_FILES, false, failure.getValue()));
     }
   }
 
@@ -98,16 +93,6 @@ final class BundleCollector {
         BundleArchive.path(master, LOG_LEVELS),
         admin.diagnostics().logLevels(master.address()).getLoggersList().stream()
             .map(level -> LogLevelsOutput.json(master, level).toString())
-            .toList());
-  }
-
-  /** Every release has a report, but older ones do not redact it. */
-  private void olderReport(Master master) throws IOException {
-    archive.add(
-        BundleArchive.path(master, BundleFile.REPORT.fileName()),
-        BundleFile.text(admin.report(master.address()))
-            .lines()
-            .map(Redactor.BY_FORM::redact)
             .toList());
   }
 

@@ -62,20 +62,10 @@ abstract class EachMasterCommand extends ClusterCommand {
     try {
       return client.admin().diagnostics().members(master);
     } catch (MetadataException e) {
-      if (isOlderRelease(e) && !hasAdminService(client, master)) {
+      if (e.code() == ErrorCode.UNSUPPORTED) {
         throw new MetadataException(ErrorCode.UNAVAILABLE, AddressTrouble.RAFT_PORT.text());
       }
       throw e;
-    }
-  }
-
-  /** Distinguishes the client port of an older release from a Raft port. */
-  private static boolean hasAdminService(MetadataClient client, String master) {
-    try {
-      client.admin().stateHash(master, 0);
-      return true;
-    } catch (MetadataException e) {
-      return e.code() != ErrorCode.UNSUPPORTED;
     }
   }
 
@@ -142,9 +132,6 @@ abstract class EachMasterCommand extends ClusterCommand {
 
   /** Why a call to a master has failed. */
   final String reason(MetadataException error) {
-    if (isOlderRelease(error)) {
-      return "this master is too old for the command; upgrade it";
-    }
     if (error.code() == ErrorCode.DEADLINE_EXCEEDED) {
       return "no response within "
           + TimeText.elapsed(timeoutOr(TIMEOUT).toMillis())
@@ -153,9 +140,5 @@ abstract class EachMasterCommand extends ClusterCommand {
     return AddressTrouble.of(error, TlsFiles.of(address().configuration()).isPresent())
         .map(AddressTrouble::text)
         .orElse(error.getMessage());
-  }
-
-  static boolean isOlderRelease(MetadataException error) {
-    return error.code() == ErrorCode.UNSUPPORTED;
   }
 }

@@ -48,13 +48,6 @@ record Fitness(List<NodeInfo> statuses, long roundTripMillis) {
   /** What the operator should know although a fault may start, a sentence each. */
   List<String> warnings(QuorumInfo quorum) {
     List<String> warnings = new ArrayList<>();
-    for (NodeInfo status : statuses) {
-      if (status.getWallMillis() == 0) {
-        warnings.add(
-            status.getNode()
-                + " runs a release before 0.5.0, so the drill cannot check its clock and its fitness.");
-      }
-    }
     of(quorum.getLeader()).stream()
         .flatMap(leader -> leader.getProblemsList().stream())
         .filter(problem -> isShared(problem, quorum))

@@ -38,8 +38,8 @@ public final class ClusterHealth {
   /** Describes each member that does not serve; empty if all do. */
   public static String notServing(QuorumInfo quorum) {
     return quorum.getMembersList().stream()
-        .filter(member -> !state(member).equals(SERVING))
-        .map(member -> member.getNode() + " is not serving: it is " + state(member))
+        .filter(member -> !member.getState().equals(SERVING))
+        .map(member -> member.getNode() + " is not serving: it is " + member.getState())
         .collect(Collectors.joining("; "));
   }
 
@@ -56,13 +56,5 @@ public final class ClusterHealth {
         .filter(member -> member.getNode().equals(quorum.getLeader()))
         .findFirst()
         .orElseThrow();
-  }
-
-  /** A leader of a release before format level 4 reports only its last contact with a member. */
-  static String state(QuorumMember member) {
-    if (!member.getState().isEmpty()) {
-      return member.getState();
-    }
-    return member.getLastContactMillis() <= SILENT_MILLIS ? SERVING : "away";
   }
 }

@@ -129,8 +129,8 @@ public final class HealthCommand extends ClusterCommand {
     return quorum.build();
   }
 
-  /** A member that is catching up makes progress. A leader of an older release reports no state. */
+  /** A member that is catching up makes progress. */
   private static boolean follows(QuorumMember member) {
-    return List.of("", "serving", "catching up").contains(member.getState());
+    return List.of("serving", "catching up").contains(member.getState());
   }
 }

@@ -15,11 +15,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** The warnings of several masters, taken from their reports, which every release provides. */
+/** The warnings of several masters, taken from their reports. */
 final class MasterWarnings {
-  /**
-   * @param code empty from masters of older releases
-   */
   private record Warning(String master, String code, String text) {}
 
   private final List<Warning> warnings = new ArrayList<>();

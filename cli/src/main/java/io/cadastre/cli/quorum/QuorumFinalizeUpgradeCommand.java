@@ -4,10 +4,7 @@ import io.cadastre.cli.base.ClusterCommand;
 import io.cadastre.cli.base.Confirmation;
 import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.client.MetadataClient;
-import io.cadastre.core.api.proto.QuorumInfo;
 import io.cadastre.core.api.proto.UpgradeStatus;
-import io.cadastre.core.error.ErrorCode;
-import io.cadastre.core.error.MetadataException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -61,14 +58,6 @@ final class QuorumFinalizeUpgradeCommand extends ClusterCommand {
   }
 
   private static UpgradeStatus status(MetadataClient client) {
-    QuorumInfo quorum = client.admin().askedQuorum();
-    if (!quorum.hasUpgrade()) {
-      throw new MetadataException(
-          ErrorCode.UNSUPPORTED,
-          "The leader "
-              + quorum.getLeader()
-              + " runs a release before 0.5.0; upgrade all masters first");
-    }
-    return quorum.getUpgrade();
+    return client.admin().askedQuorum().getUpgrade();
   }
 }

@@ -43,16 +43,6 @@ class FitnessTest {
   }
 
   @Test
-  void anEarlierReleaseIsOnlyAWarning() {
-    Fitness mixed = of(master("m1", NOW), master("m2", 0));
-    assertThat(mixed.obstacles(QUORUM)).isEmpty();
-    assertThat(mixed.warnings(QUORUM))
-        .singleElement()
-        .asString()
-        .contains("m2 runs a release before");
-  }
-
-  @Test
   void aProblemOfAllVotersIsOnlyAWarning() {
     Fitness shared = of(master("m1", NOW, "/a"), master("m2", NOW, "/a"), master("reader", NOW));
     assertThat(shared.obstacles(QUORUM)).isEmpty();

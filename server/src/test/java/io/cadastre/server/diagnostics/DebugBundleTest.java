@@ -4,15 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cadastre.client.MetadataClient;
-import io.cadastre.core.api.proto.AdminServiceGrpc;
 import io.cadastre.core.api.proto.BundleFileRequest;
 import io.cadastre.core.api.proto.KnownMembers;
 import io.cadastre.core.api.proto.QuorumInfo;
 import io.cadastre.core.api.proto.Report;
 import io.cadastre.core.api.proto.ReportLine;
-import io.cadastre.core.api.proto.ReportRequest;
-import io.cadastre.core.api.proto.StateHashRequest;
-import io.cadastre.core.api.proto.StateHashResult;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
 import io.cadastre.core.error.MetadataException;
@@ -28,7 +24,6 @@ import io.cadastre.ufs.spi.SecretOptions;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
-import io.grpc.stub.StreamObserver;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -236,31 +231,11 @@ class DebugBundleTest {
   }
 
   @Test
-  void anOlderMasterContributesItsReport() throws IOException {
-    String older = serve(new OlderMaster());
+  void aRaftPortIsNamed() throws IOException {
     String raftPort = serve();
-    new Shell(directory, older).run("config", "show", "--timeout=3m").refuses(2, "too old");
 
-    Said said = bundle(String.join(",", master(), older, raftPort), "--timeout=3m");
+    Said said = bundle(String.join(",", master(), raftPort), "--timeout=3m");
     assertThat(said.exit()).isEqualTo(7);
-    assertThat(said.err())
-        .contains(older + ": this master is too old", raftPort + ": is a Raft port");
-    assertThat(Bundles.unpack(bundle).get(older.replace(':', '_') + "/report.txt"))
-        .isEqualTo("[warnings] warning: cannot open s3://***@bucket/\n");
-  }
-
-  /** Has the admin service, and no diagnostics. */
-  private static final class OlderMaster extends AdminServiceGrpc.AdminServiceImplBase {
-    @Override
-    public void getReport(ReportRequest request, StreamObserver<Report> observer) {
-      observer.onNext(report("cannot open s3://id:hunter2@bucket/"));
-      observer.onCompleted();
-    }
-
-    @Override
-    public void getStateHash(StateHashRequest request, StreamObserver<StateHashResult> observer) {
-      observer.onNext(StateHashResult.getDefaultInstance());
-      observer.onCompleted();
-    }
+    assertThat(said.err()).contains(raftPort + ": is a Raft port");
   }
 }

@@ -285,7 +285,6 @@ class ClusterTopTest {
                       .contains(
                           MasterCluster.name(down) + " did not answer",
                           MasterCluster.name(old) + " is too old"));
-      assertThat(new Shell(home, cluster.address(old)).run("top").err()).contains("is too old");
     } finally {
       earlier.shutdownNow();
     }

@@ -765,15 +765,7 @@ public final class CadastreFileSystem extends FileSystem {
   /** The cluster decides, because it knows the ACL, the caller's groups and the superusers. */
   @Override
   public void access(Path path, FsAction rights) throws IOException {
-    try {
-      find(path, name -> cluster.access(name, rights));
-    } catch (Refusal e) {
-      if (!e.is("INVALID_ARGUMENT")) {
-        throw e;
-      }
-      // A master of an earlier release does not know the parameter, and has no ACLs.
-      super.access(path, rights);
-    }
+    find(path, name -> cluster.access(name, rights));
   }
 
   @Override

@@ -27,7 +27,6 @@ public final class Settings {
   public static final String SYNC_TABLES = "fs.cadastre.sync.tables";
   public static final String TIMEOUT = "fs.cadastre.timeout";
   static final String COMMIT_WAIT = "fs.cadastre.commit.wait";
-  static final String LIST_GZIP = "fs.cadastre.list.gzip";
   public static final String ICEBERG_CHECK = "fs.cadastre.iceberg.check";
   public static final String LENGTH_CHECK = "fs.cadastre.length.check";
   public static final String COPY_CHECK = "fs.cadastre.copy.check";
@@ -192,6 +191,14 @@ public final class Settings {
     }
   }
 
+  /** Logs a warning, once for the JVM, if a key is set that the previous release had. */
+  public static void warnOfRemovedKey(Configuration configuration) {
+    String key = "fs.cadastre.list.gzip";
+    if (configuration.get(key) != null && WARNED.add(key)) {
+      LOG.warning(key + " no longer exists; remove it");
+    }
+  }
+
   private static String addUnit(String number) {
     return "add a unit, such as " + number + "s or " + number + "ms";
   }
@@ -200,11 +207,6 @@ public final class Settings {
   public static int timeoutMillis(Configuration configuration) {
     long millis = millis(configuration, TIMEOUT, TIMEOUT_MILLIS);
     return (int) Math.max(1, Math.min(LONGEST_MILLIS, millis));
-  }
-
-  /** Whether listings of JSON lines are requested with gzip. Blocks are never compressed. */
-  public static boolean compressesListings(Configuration configuration) {
-    return configuration.getBoolean(LIST_GZIP, true);
   }
 
   /** Whether {@link IcebergCheck} is on. */

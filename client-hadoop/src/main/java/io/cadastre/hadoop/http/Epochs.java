@@ -12,14 +12,14 @@ import java.util.regex.Pattern;
 
 /**
  * Keeps a client away from masters that a recovery has replaced. It asks all masters for their
- * epoch before the first request, and never uses a lower epoch than the highest that it has seen.
- * Thread-safe.
+ * epoch before the first request, and sends the highest one that it has seen with each request. A
+ * master of a lower epoch refuses that. Thread-safe.
  */
 final class Epochs {
   private static final String HEADER = "Cadastre-Epoch";
   private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
 
-  /** Masters of earlier releases send no header, and report their epoch in this response. */
+  /** A read that needs no leader. */
   static final String PROBE = "/v1/status" + ClientVersion.QUERY + "&path=/&readLevel=local";
 
   /** How long the first request waits for the other masters, after one has answered. */
@@ -30,7 +30,7 @@ final class Epochs {
     Response probe(String master) throws IOException;
   }
 
-  /** One history of a cluster; the ids are empty if the master does not report them. */
+  /** One history of a cluster. */
   private static final class Epoch {
     final long number;
     final String cluster;
@@ -43,15 +43,11 @@ final class Epochs {
     }
 
     boolean isOfOtherCluster(Epoch other) {
-      return differ(cluster, other.cluster);
+      return !cluster.equals(other.cluster);
     }
 
     boolean conflictsWith(Epoch other) {
-      return !isOfOtherCluster(other) && number == other.number && differ(group, other.group);
-    }
-
-    private static boolean differ(String one, String other) {
-      return !one.isEmpty() && !other.isEmpty() && !one.equals(other);
+      return !isOfOtherCluster(other) && number == other.number && !group.equals(other.group);
     }
   }
 
@@ -62,7 +58,7 @@ final class Epochs {
   private volatile boolean surveyed;
   private volatile IOException olderMaster;
 
-  // Guarded by this. A master leaves the map when a request to it fails: it may have restarted.
+  // Guarded by this.
   private final Map<String, Epoch> reported = new HashMap<>();
   private Epoch highest = new Epoch(0, "", "");
 
@@ -104,7 +100,7 @@ final class Epochs {
           () -> {
             boolean answered = false;
             try {
-              answered = probe(master) == null;
+              answered = probe(master);
             } finally {
               all.countDown();
               if (answered || all.getCount() == 0) {
@@ -137,61 +133,28 @@ final class Epochs {
     }
   }
 
-  /** Returns why the master cannot be asked; null if it has answered. */
-  private String probe(String master) {
+  /** Returns whether the master has answered. */
+  private boolean probe(String master) {
     try (Response answer = prober.probe(master)) {
-      boolean ok = answer.status() == Response.OK;
       String body = answer.text();
-      Refusal refusal = ok ? null : Refusal.of(answer.status(), body);
-      if (refusal != null && refusal.is(Refusal.OLDER_MASTER)) {
-        olderMaster = new IOException(master + ": " + refusal.getMessage());
-      } else if (answer.header(HEADER) != null) {
-        saw(master, answer);
-      } else if (ok) {
-        Object number = Json.read(body).get("epoch");
-        saw(
-            master,
-            new Epoch(number instanceof Number ? ((Number) number).longValue() : 1, "", ""));
-      } else if (answer.status() >= Response.FIRST_SERVER_ERROR) {
-        return refusal.getMessage();
+      if (answer.status() != Response.OK) {
+        Refusal refusal = Refusal.of(answer.status(), body);
+        if (refusal.is(Refusal.OLDER_MASTER)) {
+          olderMaster = new IOException(master + ": " + refusal.getMessage());
+        }
       }
-      return null;
+      saw(master, answer);
+      return answer.header(HEADER) != null || answer.status() < Response.FIRST_SERVER_ERROR;
     } catch (IOException e) {
-      return e.getMessage();
+      return false;
     }
   }
 
-  /**
-   * Prepares a request to a master: adds the header that makes a master of a lower epoch refuse it.
-   * A master of an earlier release ignores the header, so its epoch is checked here.
-   *
-   * @throws Refusal if the request must go to another master
-   */
-  void prepare(String master, Map<String, String> headers) throws Refusal {
-    String trouble = isUnchecked(master) ? probe(master) : null;
-    if (trouble != null) {
-      throw Refusal.unavailable(trouble);
+  /** Adds the header that makes a master of a lower epoch refuse a request. */
+  synchronized void prepare(Map<String, String> headers) {
+    if (highest.number > 1) {
+      headers.put(HEADER, highest.number + " " + highest.cluster + " " + highest.group);
     }
-    synchronized (this) {
-      Epoch epoch = reported.get(master);
-      if (epoch != null && epoch.number < highest.number && !epoch.isOfOtherCluster(highest)) {
-        reported.remove(master);
-        throw Refusal.unavailable(
-            master
-                + " serves epoch "
-                + epoch.number
-                + ", but this client has seen epoch "
-                + highest.number
-                + " of the cluster. If the recovery was undone, restart the client");
-      }
-      if (highest.number > 1 && !highest.cluster.isEmpty()) {
-        headers.put(HEADER, highest.number + " " + highest.cluster + " " + highest.group);
-      }
-    }
-  }
-
-  private synchronized boolean isUnchecked(String master) {
-    return highest.number > 1 && !reported.containsKey(master);
   }
 
   /** Notes the epoch in the header of a response. */
@@ -205,15 +168,8 @@ final class Epochs {
   private synchronized void saw(String master, Epoch epoch) {
     reported.put(master, epoch);
     // A cluster that was set up anew has another id, and starts at epoch 1.
-    if (epoch.number > highest.number
-        || epoch.isOfOtherCluster(highest)
-        || (epoch.number == highest.number && highest.cluster.isEmpty())) {
+    if (epoch.number > highest.number || epoch.isOfOtherCluster(highest)) {
       highest = epoch;
     }
-  }
-
-  /** A request to the master has failed without a response. */
-  synchronized void lost(String master) {
-    reported.remove(master);
   }
 }

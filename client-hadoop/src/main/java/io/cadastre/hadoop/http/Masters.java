@@ -76,6 +76,7 @@ public final class Masters {
     syncHeaders = Settings.syncHeaders(configuration);
     timeoutMillis = Settings.timeoutMillis(configuration);
     Settings.warnOfBareInterval(configuration);
+    Settings.warnOfRemovedKey(configuration);
     // A single master has no substitute, so its health does not matter.
     this.silenceMillis = masters.size() == 1 ? Integer.MAX_VALUE : silenceMillis;
     String ca = configuration.getTrimmed(Settings.TLS_CA, "");
@@ -187,7 +188,7 @@ public final class Masters {
   }
 
   private <T> T attempt(int master, Request request, Reader<T> reader) throws IOException {
-    epochs.prepare(masters.get(master), request.headers());
+    epochs.prepare(request.headers());
     Response response =
         endpoints
             .get(master)
@@ -210,9 +211,6 @@ public final class Masters {
   }
 
   private void noteFailure(int master, Request request, IOException failure) {
-    if (!(failure instanceof Refusal)) {
-      epochs.lost(masters.get(master));
-    }
     if (advice(failure) != Refusal.Retry.UNTIL_TIMEOUT) {
       routing.served(master);
     } else if (!(failure instanceof Refusal) || !request.isChange()) {

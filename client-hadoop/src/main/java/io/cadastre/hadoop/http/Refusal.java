@@ -51,8 +51,10 @@ public final class Refusal extends IOException {
   static Refusal of(int httpStatus, String body) {
     try {
       Map<String, Object> answer = Json.read(body);
-      if (answer.get("error") instanceof Map) {
-        return of(httpStatus, (Map<?, ?>) answer.get("error"));
+      Object error = answer.get("error");
+      // A proxy may send JSON too, but without advice.
+      if (error instanceof Map && ((Map<?, ?>) error).containsKey("retry")) {
+        return ofError((Map<?, ?>) error);
       }
     } catch (IOException e) {
       // Another program than a master has answered.
@@ -64,7 +66,7 @@ public final class Refusal extends IOException {
         false);
   }
 
-  private static Refusal of(int httpStatus, Map<?, ?> error) {
+  private static Refusal ofError(Map<?, ?> error) {
     String code = String.valueOf(error.get("code"));
     Object context = error.get("context");
     String message = String.valueOf(error.get("message"));
@@ -77,10 +79,6 @@ public final class Refusal extends IOException {
               + " or later. Upgrade all masters first, or use the jar of their release",
           Retry.NEVER,
           false);
-    }
-    if (!error.containsKey("retry")) {
-      return new Refusal(
-          code, message, retryWithoutAdvice(httpStatus), isFinalWithoutAdvice(httpStatus, code));
     }
     Refusal refusal =
         new Refusal(
@@ -118,31 +116,20 @@ public final class Refusal extends IOException {
     }
   }
 
-  /** Proxies and masters of earlier releases send no advice. */
+  /** For the response of a proxy. */
   private static Retry retryWithoutAdvice(int httpStatus) {
     return Arrays.asList(429, 502, 503, 504).contains(httpStatus)
         ? Retry.UNTIL_TIMEOUT
         : Retry.NEVER;
   }
 
-  private static boolean isFinalWithoutAdvice(int httpStatus, String code) {
-    return Arrays.asList(400, 403, 404, 409, 412, 413).contains(httpStatus)
-        && !code.equals("UNSUPPORTED")
-        && !code.equals("EPOCH_CHANGED");
-  }
-
   /** What went wrong when a part of the answer had been sent. */
   public static Refusal of(Map<String, Object> line) {
-    Refusal refusal = of(HttpURLConnection.HTTP_UNAVAILABLE, (Map<?, ?>) line.get("error"));
+    Refusal refusal = ofError((Map<?, ?>) line.get("error"));
     // The advice "never" is for the expired view, and each request of this client gets a new one.
     return refusal.is("VIEW_EXPIRED")
         ? new Refusal(refusal.code, refusal.getMessage(), Retry.UNTIL_TIMEOUT, false)
         : refusal;
-  }
-
-  /** A request that was not sent, and is to go to another master. */
-  static Refusal unavailable(String message) {
-    return new Refusal("UNAVAILABLE", message, Retry.UNTIL_TIMEOUT, false);
   }
 
   public boolean is(String expected) {

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.zip.CRC32;
 
 /** Decodes the frames of a listing, as docs/reference/blocks.md defines them. For one thread. */
-final class BlockDecoder implements ListResponse.Decoder {
+final class BlockDecoder {
   static final String MEDIA_TYPE = "application/vnd.cadastre.blocks.v1";
 
   private static final int HEAD_BYTES = 5;
@@ -49,8 +49,8 @@ final class BlockDecoder implements ListResponse.Decoder {
     return ByteBuffer.allocate(capacity).order(ByteOrder.LITTLE_ENDIAN);
   }
 
-  @Override
-  public Map<String, Object> next(Collection<ListedEntry> entries) throws IOException {
+  /** Adds the next entries and returns null, or returns the last line. */
+  Map<String, Object> next(Collection<ListedEntry> entries) throws IOException {
     in.readFully(frame.array(), 0, HEAD_BYTES);
     checksum.update(frame.array(), 0, HEAD_BYTES);
     int length = frame.getInt(0);

@@ -32,9 +32,6 @@ public final class Cluster {
   /** Each failed attempt means that another writer has changed the file in the store. */
   private static final int MAX_REPLACE_ATTEMPTS = 5;
 
-  private static final String UNMASKED_MODE = "unmaskedMode";
-  private static final String FINGERPRINT = "fingerprint";
-
   /**
    * Tells the mount's balance that a lookup saves nothing, because the store gets its own request
    * anyway.
@@ -58,12 +55,8 @@ public final class Cluster {
     checksPlans = Settings.checksLength(configuration) && !syncsEveryCall();
     skipped = new SkippedEntries(configuration);
     timeout = Settings.timeoutMillis(configuration) + "ms";
-    // A header, because masters of earlier releases refuse parameters that they do not know.
     listHeaders.put("Cadastre-Fields", Style.LISTED_FIELDS);
-    listHeaders.put("Accept", BlockDecoder.MEDIA_TYPE + ", application/x-ndjson;q=0.5");
-    if (Settings.compressesListings(configuration)) {
-      listHeaders.put("Accept-Encoding", "gzip");
-    }
+    listHeaders.put("Accept", BlockDecoder.MEDIA_TYPE);
   }
 
   /** A status that the caller has requested, and that would have cost a request to the store. */
@@ -226,16 +219,8 @@ public final class Cluster {
   public Map<String, Object> create(String route, FsPermission mode, Object... members)
       throws IOException {
     List<Object> all = new ArrayList<>(Arrays.asList(members));
-    Collections.addAll(all, "mode", octal(mode), UNMASKED_MODE, octal(mode.getUnmasked()));
-    try {
-      return change(route, all.toArray());
-    } catch (Refusal e) {
-      if (!e.is("INVALID_ARGUMENT") || !e.getMessage().contains(UNMASKED_MODE)) {
-        throw e;
-      }
-      // A master of an earlier release does not know the field.
-      return change(route, all.subList(0, all.size() - 2).toArray());
-    }
+    Collections.addAll(all, "mode", octal(mode), "unmaskedMode", octal(mode.getUnmasked()));
+    return change(route, all.toArray());
   }
 
   /** The status after a comparison with the store, whatever the sync interval. */
@@ -281,18 +266,7 @@ public final class Cluster {
 
   /** Deletes a file. Fails with INODE_CHANGED if it is no longer the version of this entry. */
   public void deleteVersion(Entry file) throws IOException {
-    try {
-      change("delete", "path", file.path(), "id", file.id(), FINGERPRINT, file.fingerprint());
-    } catch (Refusal e) {
-      if (!e.is("INVALID_ARGUMENT") || !e.getMessage().contains(FINGERPRINT)) {
-        throw e;
-      }
-      // A master of an earlier release compares only its own entry with the store.
-      if (!refresh(file.path()).fingerprint().equals(file.fingerprint())) {
-        throw Cluster.changed(file.path());
-      }
-      change("delete", "path", file.path(), "id", file.id());
-    }
+    change("delete", "path", file.path(), "id", file.id(), "fingerprint", file.fingerprint());
   }
 
   /** The error of a move whose source is no longer the version that it has copied. */
@@ -424,7 +398,6 @@ public final class Cluster {
     parameters.put("path", path);
     parameters.put("timeout", timeout);
     if (!syncInterval.isEmpty()) {
-      // Masters of earlier releases ignore the equivalent header.
       parameters.put("syncInterval", syncInterval);
     }
     return parameters;

@@ -4,42 +4,31 @@ import io.cadastre.hadoop.http.Refusal;
 import io.cadastre.hadoop.http.Response;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayDeque;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.logging.Logger;
-import java.util.zip.GZIPInputStream;
 
 /**
  * The entries in one response of {@code /v1/list}. Its last line says that nothing is missing; a
  * response that ends without it fails. For one thread.
  */
 final class ListResponse implements Closeable {
-  /** Reads one format of a response. */
-  interface Decoder {
-    /** Adds the next entries and returns null, or returns the last line. */
-    Map<String, Object> next(Collection<ListedEntry> entries) throws IOException;
-  }
-
   /**
    * Callers often drop an iterator without closing it. Reading ahead frees the connection and the
    * master's view of every shorter listing before the caller sees its first entry.
    */
   static final int READ_AHEAD_ENTRIES = 1_000;
 
-  private static final int GZIP_BUFFER_BYTES = 8 << 10;
   private static final Logger LOG = Logger.getLogger(ListResponse.class.getName());
   private static final AtomicReference<String> LAST_WARNING = new AtomicReference<>();
 
   private final String path;
   private final long earlierEntries;
   private final Response response;
-  private final InputStream body;
-  private final Decoder decoder;
+  private final BlockDecoder decoder;
   private final Deque<ListedEntry> ahead = new ArrayDeque<>();
   private long entries;
   private Map<String, Object> lastLine = Collections.emptyMap();
@@ -59,11 +48,7 @@ final class ListResponse implements Closeable {
     this.path = path;
     this.earlierEntries = earlierEntries;
     this.response = response;
-    boolean gzip = "gzip".equalsIgnoreCase(response.header("Content-Encoding"));
-    body = gzip ? new GZIPInputStream(response, GZIP_BUFFER_BYTES) : response;
-    String type = String.valueOf(response.header("Content-Type"));
-    decoder =
-        type.startsWith(BlockDecoder.MEDIA_TYPE) ? new BlockDecoder(body) : new LineDecoder(body);
+    decoder = new BlockDecoder(response);
     readAhead();
     if (ahead.isEmpty() && failure != null) {
       throw failure;
@@ -136,9 +121,7 @@ final class ListResponse implements Closeable {
   private void end() throws IOException {
     ended = true;
     try {
-      if (body.read() < 0) {
-        String unused = response.text();
-      }
+      String unused = response.text();
     } catch (IOException e) {
       // Only the connection is lost: the listing is complete.
     }
@@ -157,6 +140,6 @@ final class ListResponse implements Closeable {
 
   @Override
   public void close() throws IOException {
-    body.close();
+    response.close();
   }
 }

@@ -19,7 +19,6 @@ public final class StoreKinds {
 
   /** Reads the mount table once for each store, unless the scheme decides. False outside mounts. */
   public boolean isObjectStore(String storeUri) throws IOException {
-    // These need no request, and masters before 0.4.0 report no kind for them.
     if (Stores.isS3(storeUri)) {
       return true;
     } else if (storeUri.isEmpty() || storeUri.startsWith("file:") || storeUri.startsWith("hdfs:")) {

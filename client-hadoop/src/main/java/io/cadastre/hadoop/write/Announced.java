@@ -1,6 +1,5 @@
 package io.cadastre.hadoop.write;
 
-import io.cadastre.hadoop.http.Refusal;
 import io.cadastre.hadoop.namespace.Cluster;
 import java.io.IOException;
 import java.util.Map;
@@ -25,20 +24,11 @@ final class Announced {
   /** Asks the cluster, which checks permissions and makes the parents. */
   static Announced at(Cluster cluster, String path, NewFile.Wish wish, boolean overwrite)
       throws IOException {
-    Boolean flag = overwrite ? Boolean.TRUE : null;
-    try {
-      return new Announced(
-          cluster,
-          path,
-          cluster.create(
-              "create", wish.mode, "path", path, "parents", wish.parents, "overwrite", flag));
-    } catch (Refusal e) {
-      if (overwrite && e.is("INVALID_ARGUMENT")) {
-        // A master of an earlier release does not know the field.
-        return at(cluster, path, wish, false);
-      }
-      throw e;
-    }
+    return new Announced(
+        cluster,
+        path,
+        cluster.create(
+            "create", wish.mode, "path", path, "parents", wish.parents, "overwrite", overwrite));
   }
 
   String path() {
@@ -99,7 +89,7 @@ final class Announced {
       try {
         cluster.change("abort", "path", path);
       } catch (IOException e) {
-        // The upload expires instead. Masters before 0.3.0 lack the route.
+        // The upload expires instead.
         cause.addSuppressed(e);
       }
     }

@@ -7,9 +7,6 @@ import io.cadastre.hadoop.read.Reads;
 import io.cadastre.hadoop.store.Place;
 import io.cadastre.hadoop.store.Stores;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
-import java.util.Base64;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
@@ -232,18 +229,7 @@ public final class ClusterSide implements Side {
 
   @Override
   public boolean setXattrs(Path path, Map<String, String> xattrs) throws IOException {
-    // Masters before 0.5.0 take only text.
-    Map<String, String> texts = new TreeMap<>();
-    for (Map.Entry<String, String> xattr : xattrs.entrySet()) {
-      byte[] value = Base64.getDecoder().decode(xattr.getValue());
-      String text = new String(value, StandardCharsets.UTF_8);
-      if (!Arrays.equals(value, text.getBytes(StandardCharsets.UTF_8))) {
-        cluster.change("attributes", "path", name(path), "binaryXattrs", xattrs);
-        return true;
-      }
-      texts.put(xattr.getKey(), text);
-    }
-    cluster.change("attributes", "path", name(path), "xattrs", texts);
+    cluster.change("attributes", "path", name(path), "binaryXattrs", xattrs);
     return true;
   }
 

@@ -186,7 +186,7 @@ final class ObjectWrite implements Write {
     try {
       cluster.change("complete", "path", file.path(), "overwrite", true, "mode", mode);
     } catch (Refusal e) {
-      // A permission was revoked during the upload, the leader runs an earlier release, or another
+      // A permission was revoked during the upload, or another
       // program has already removed the object.
       if (!cluster.tryRefresh(file.path()).filter(Entry::isCompleteFile).isPresent()
           && store.exists(place)) {

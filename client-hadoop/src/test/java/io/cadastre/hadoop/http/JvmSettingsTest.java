@@ -66,7 +66,7 @@ class JvmSettingsTest {
     System.clearProperty("https.protocols");
   }
 
-  private static String respond(Received request) {
+  private static String respond(Received request) throws IOException {
     if (request.target().contains("absent")) {
       return error(404, "NOT_FOUND", "never");
     }

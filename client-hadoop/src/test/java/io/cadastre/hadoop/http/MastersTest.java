@@ -65,8 +65,11 @@ class MastersTest {
             return;
           }
           operations.add(String.valueOf(exchange.getRequestHeaders().getFirst("Operation-Id")));
+          String answer = left.size() > 1 ? left.remove(0) : left.get(0);
           byte[] body =
-              (left.size() > 1 ? left.remove(0) : left.get(0)).getBytes(StandardCharsets.UTF_8);
+              exchange.getRequestURI().getPath().equals("/v1/list")
+                  ? SocketServer.blocks(answer).getBytes(StandardCharsets.ISO_8859_1)
+                  : answer.getBytes(StandardCharsets.UTF_8);
           exchange.sendResponseHeaders(status, 0);
           try (OutputStream out = exchange.getResponseBody()) {
             out.write(body);
@@ -125,7 +128,8 @@ class MastersTest {
 
   @Test
   void aChangeKeepsItsOperationIdFromMasterToMaster() throws IOException {
-    String error = "{\"error\":{\"code\":\"UNAVAILABLE\",\"message\":\"starting\"}}";
+    String error =
+        "{\"error\":{\"code\":\"UNAVAILABLE\",\"message\":\"starting\",\"retry\":\"elsewhere\"}}";
     FileSystem files = fileSystem(master(503, error), master(200, "{\"id\":1}"));
     files.mkdirs(TABLE);
     files.mkdirs(TABLE);
@@ -176,10 +180,12 @@ class MastersTest {
 
   @Test
   void aChangeWhoseAnswerWasLostIsNeverToldAsFailed() throws IOException {
-    String error = "{\"error\":{\"code\":\"%s\",\"message\":\"no\"}}";
+    String error =
+        "{\"error\":{\"code\":\"%s\",\"message\":\"no\",\"retry\":\"%s\",\"outcome\":\"%s\"}}";
     String cut = master(200, "{\"id");
-    String busy = master(429, error.formatted("BUSY"));
-    for (String next : List.of(busy, master(401, error.formatted("UNAUTHENTICATED")))) {
+    String busy = master(429, error.formatted("BUSY", "later", "attempt_failed"));
+    for (String next :
+        List.of(busy, master(401, error.formatted("UNAUTHENTICATED", "never", "attempt_failed")))) {
       assertThatThrownBy(() -> fileSystem(cut, next).mkdirs(TABLE))
           .hasMessageStartingWith("It is not known whether the change took effect");
     }
@@ -188,7 +194,9 @@ class MastersTest {
         .hasMessageStartingWith("It is not known whether the change took effect")
         .hasMessageEndingWith("Last error: no");
     assertThatThrownBy(
-            () -> fileSystem(cut, master(409, error.formatted("ALREADY_EXISTS"))).mkdirs(TABLE))
+            () ->
+                fileSystem(cut, master(409, error.formatted("ALREADY_EXISTS", "never", "failed")))
+                    .mkdirs(TABLE))
         .hasMessage("no");
   }
 
@@ -196,7 +204,7 @@ class MastersTest {
   void aProxysBareStatusIsRetriedAndSettlesNothing() throws IOException {
     String good = master(200, "{\"id\":1}");
     for (int status : new int[] {502, 503, 504}) {
-      String proxy = master(status, "<html>");
+      String proxy = master(status, status == 503 ? "{\"error\":{\"code\":503}}" : "<html>");
       assertThat(fileSystem(proxy, good).mkdirs(TABLE)).isTrue();
       assertThatThrownBy(() -> fileSystem(proxy).mkdirs(TABLE))
           .hasMessageStartingWith("It is not known whether the change took effect");
@@ -205,7 +213,8 @@ class MastersTest {
 
   @Test
   void aFirstAnswerThatIsNotFinalMayBeThatOfAResentCopy() throws IOException {
-    String error = "{\"error\":{\"code\":\"UNAUTHENTICATED\",\"message\":\"expired\"}}";
+    String error =
+        "{\"error\":{\"code\":\"UNAUTHENTICATED\",\"message\":\"expired\",\"retry\":\"never\"}}";
     assertThatThrownBy(() -> fileSystem(master(401, error)).mkdirs(TABLE))
         .isInstanceOf(AccessControlException.class)
         .hasMessageStartingWith("It is not known whether the change took effect")

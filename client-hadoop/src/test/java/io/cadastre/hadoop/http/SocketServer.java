@@ -11,6 +11,8 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.security.KeyStore;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
+import java.util.zip.CRC32;
 import javax.net.ServerSocketFactory;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -155,8 +158,47 @@ public final class SocketServer implements AutoCloseable {
     return lines.toString();
   }
 
-  public static String listing(int from, int to) {
-    return entries(from, to) + "{\"end\":true,\"entries\":" + (to - from) + "}\n";
+  public static String end(int entries) {
+    return "{\"end\":true,\"entries\":" + entries + "}\n";
+  }
+
+  public static String listing(int from, int to) throws IOException {
+    return blocks(entries(from, to) + end(to - from));
+  }
+
+  /** These JSON lines as the body of a listing, with one frame for each line. */
+  public static String blocks(String lines) throws IOException {
+    StringBuilder body = new StringBuilder();
+    CRC32 checksum = new CRC32();
+    for (String line : lines.lines().toList()) {
+      Map<String, Object> members = Json.read(line);
+      String payload = members.containsKey("path") ? entry(line, members) : line;
+      String frame =
+          number(payload.length(), 4) + (members.containsKey("path") ? "E" : "L") + payload;
+      checksum.update(frame.getBytes(ISO_8859_1));
+      body.append(frame).append(number(checksum.getValue(), 4));
+    }
+    return body.toString();
+  }
+
+  private static String entry(String line, Map<String, Object> members) {
+    String path = (String) members.get("path");
+    int name = path.lastIndexOf('/') + 1;
+    return number(1, 4)
+        + column(1, path.substring(0, name))
+        + column(2, path.substring(name) + "/")
+        + column(3, line + "\n")
+        + column(7, number((Long) members.get("size"), 8))
+        + column(9, number((Long) members.getOrDefault("modifiedMillis", 0L), 8));
+  }
+
+  private static String column(int tag, String data) {
+    return (char) tag + number(data.length(), 4) + data;
+  }
+
+  private static String number(long value, int bytes) {
+    byte[] all = ByteBuffer.allocate(8).order(ByteOrder.LITTLE_ENDIAN).putLong(value).array();
+    return new String(all, 0, bytes, ISO_8859_1);
   }
 
   public static Configuration configuration(String... masters) {

@@ -38,7 +38,7 @@ class ConnectionsTest {
   private static final Path TABLE = new Path("/t");
   private static final int THREADS = 16;
 
-  private static String respond(Received request) {
+  private static String respond(Received request) throws IOException {
     if (request.target().contains("absent")) {
       return error(404, "NOT_FOUND", "never");
     } else if (request.target().startsWith("/v1/list")) {

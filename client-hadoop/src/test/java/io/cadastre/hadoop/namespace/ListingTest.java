@@ -2,7 +2,9 @@ package io.cadastre.hadoop.namespace;
 
 import static io.cadastre.hadoop.http.SocketServer.HANG_UP;
 import static io.cadastre.hadoop.http.SocketServer.STATUS;
+import static io.cadastre.hadoop.http.SocketServer.blocks;
 import static io.cadastre.hadoop.http.SocketServer.chunked;
+import static io.cadastre.hadoop.http.SocketServer.end;
 import static io.cadastre.hadoop.http.SocketServer.entries;
 import static io.cadastre.hadoop.http.SocketServer.error;
 import static io.cadastre.hadoop.http.SocketServer.listing;
@@ -16,10 +18,8 @@ import io.cadastre.hadoop.config.Settings;
 import io.cadastre.hadoop.http.SocketServer;
 import io.cadastre.hadoop.namespace.ListedEntry.Style;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.URLDecoder;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -28,17 +28,15 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.IntStream;
-import java.util.zip.GZIPOutputStream;
 import org.apache.hadoop.fs.LocatedFileStatus;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.RemoteIterator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Listings that are compressed, break off, or outlast their view. */
+/** Listings that break off, or outlast their view. */
 class ListingTest {
   private static final Path TABLE = new Path("/t");
-  private static final String GZIP = "Content-Encoding: gzip";
 
   private SocketServer master;
 
@@ -54,14 +52,6 @@ class ListingTest {
 
   private static String errorLine(String code) {
     return "{\"error\":{\"code\":\"" + code + "\",\"message\":\"no\",\"retry\":\"never\"}}\n";
-  }
-
-  private static String gzip(String text) throws IOException {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (OutputStream out = new GZIPOutputStream(bytes)) {
-      out.write(text.getBytes(ISO_8859_1));
-    }
-    return bytes.toString(ISO_8859_1);
   }
 
   private List<String> names() throws IOException {
@@ -86,12 +76,12 @@ class ListingTest {
 
   @Test
   void anIteratorResumesAfterItsLastEntry() throws IOException {
-    String compressed = gzip(entries(1500, 1502));
+    String longer = blocks(entries(2, 1501));
     respondWith(
-        chunked(entries(0, 2) + errorLine("VIEW_EXPIRED")),
-        unfinished(entries(2, 1500) + "{\"path\":\"/t/15") + HANG_UP,
-        unfinished(compressed.substring(0, compressed.length() - 8), GZIP) + HANG_UP,
-        chunked(entries(1502, 1503) + errorLine("UNAUTHENTICATED")),
+        chunked(blocks(entries(0, 2) + errorLine("VIEW_EXPIRED"))),
+        unfinished(longer.substring(0, longer.length() - 8)) + HANG_UP,
+        unfinished(blocks(entries(1500, 1502))) + HANG_UP,
+        chunked(blocks(entries(1502, 1503) + errorLine("UNAUTHENTICATED"))),
         chunked(listing(1503, 1503)));
 
     assertThat(names()).isEqualTo(IntStream.range(0, 1503).mapToObj(String::valueOf).toList());
@@ -106,7 +96,7 @@ class ListingTest {
 
   @Test
   void aDirectoryThatVanishesDuringItsListingIsNotReportedAsAbsent() throws IOException {
-    respondWith(unfinished(entries(0, 2)) + HANG_UP, error(404, "NOT_FOUND", "never"));
+    respondWith(unfinished(blocks(entries(0, 2))) + HANG_UP, error(404, "NOT_FOUND", "never"));
 
     assertThatThrownBy(this::names)
         .isNotInstanceOf(FileNotFoundException.class)
@@ -116,8 +106,8 @@ class ListingTest {
   @Test
   void aListingIsNotResumedAfterAFinalErrorOrALostEntry() throws IOException {
     respondWith(
-        chunked(entries(0, 2) + errorLine("PERMISSION_DENIED")),
-        chunked(listing(0, 3).replace(entries(1, 2), "")));
+        chunked(blocks(entries(0, 2) + errorLine("PERMISSION_DENIED"))),
+        chunked(blocks(entries(0, 2) + end(3))));
 
     assertThatThrownBy(this::names).hasRootCauseMessage("no");
     assertThatThrownBy(this::names).hasRootCauseMessage("The master has sent 3 entries");
@@ -126,14 +116,14 @@ class ListingTest {
 
   @Test
   void theListingOfAFileIsCompleteWithTheFile() throws IOException {
-    respondWith(unfinished(STATUS + "\n") + HANG_UP);
+    respondWith(unfinished(blocks(STATUS)) + HANG_UP);
 
     assertThat(names()).containsExactly("t");
   }
 
   @Test
   void listStatusStartsAgainSoThatItShowsOneState() throws IOException {
-    respondWith(chunked(entries(0, 2) + errorLine("VIEW_EXPIRED")), chunked(listing(1, 4)));
+    respondWith(chunked(blocks(entries(0, 2) + errorLine("VIEW_EXPIRED"))), chunked(listing(1, 4)));
     var configuration = SocketServer.configuration(master.address());
     configuration.set(Settings.TIMEOUT, "5m");
 
@@ -143,20 +133,19 @@ class ListingTest {
   }
 
   @Test
-  void aListingRequestsGzipAndFewFieldsAndKeepsItsConnection() throws IOException {
-    String response = chunked(gzip(listing(0, 3)), GZIP);
+  void aListingRequestsFewFieldsAndKeepsItsConnection() throws IOException {
+    String response = chunked(listing(0, 3));
     respondWith(response, response);
 
     assertThat(names()).hasSize(3).isEqualTo(names());
 
     assertThat(master.connections).hasSize(1);
     assertThat(master.requests.get(0).headers())
-        .containsEntry("Accept-Encoding", "gzip")
         .containsEntry("Cadastre-Fields", Style.LISTED_FIELDS);
   }
 
   @Test
-  void damagedBlocksAreResumedOnAMasterThatSendsLines() throws IOException {
+  void damagedBlocksAreResumed() throws IOException {
     byte[] blocks = Files.readAllBytes(BlockDecoderTest.VECTORS.resolve("http-response.bin"));
     List<ListedEntry> first = new ArrayList<>();
     new BlockDecoder(new ByteArrayInputStream(blocks)).next(first);

@@ -11,7 +11,6 @@ import io.cadastre.core.error.RetryAdvice.Outcome;
 import io.cadastre.core.error.RetryAdvice.Retry;
 import io.cadastre.core.testing.Needs;
 import io.cadastre.core.testing.Tool;
-import io.cadastre.hadoop.ScriptedMaster.Script;
 import io.cadastre.hadoop.config.Settings;
 import java.io.IOException;
 import java.net.URI;
@@ -63,7 +62,7 @@ class EveryErrorCodeTest {
           ErrorCode.INTERNAL,
           ErrorCode.CORRUPT);
 
-  private final Map<String, Script> scripts = new TreeMap<>();
+  private final Map<String, List<MetadataException>> scripts = new TreeMap<>();
   private final Map<String, String> expected = new TreeMap<>();
   private ScriptedMaster master;
 
@@ -76,24 +75,14 @@ class EveryErrorCodeTest {
   }
 
   private void expect(String path, String result, int attempts, MetadataException... errors) {
-    scripts.put(path, new Script(List.of(errors), !path.startsWith("/released")));
+    scripts.put(path, List.of(errors));
     expected.put(path, result + " after " + attempts);
   }
 
   @BeforeEach
   void start() throws IOException {
     for (ErrorCode code : ErrorCode.values()) {
-      expectOfCode("/current/" + code, code);
-      // Status 502 does not tell these two apart, and VIEW_EXPIRED is never the answer to a change.
-      // No released master sends POSITION_EXPIRED.
-      if (!Set.of(
-              ErrorCode.STORE_UNAVAILABLE,
-              ErrorCode.PARTIAL,
-              ErrorCode.VIEW_EXPIRED,
-              ErrorCode.POSITION_EXPIRED)
-          .contains(code)) {
-        expectOfCode("/released/" + code, code);
-      }
+      expectOfCode("/" + code, code);
     }
     MetadataException lost = error(ErrorCode.OUTCOME_UNKNOWN);
     expect(

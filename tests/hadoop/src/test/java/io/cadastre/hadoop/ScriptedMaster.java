@@ -38,22 +38,15 @@ import java.util.concurrent.TimeUnit;
  * every error. Thread-safe.
  */
 final class ScriptedMaster implements AutoCloseable {
-  /**
-   * The errors for one path.
-   *
-   * @param advises false: they are sent as by a master of an earlier release
-   */
-  public record Script(List<MetadataException> errors, boolean advises) {}
-
-  private final Map<String, Script> scripts;
+  private final Map<String, List<MetadataException>> scripts;
   private final Map<String, Integer> attempts = new ConcurrentHashMap<>();
   private final HttpServer http;
   private final Server grpc;
 
   /**
-   * @param scripts by path
+   * @param scripts the errors, by path
    */
-  public ScriptedMaster(Map<String, Script> scripts) throws IOException {
+  public ScriptedMaster(Map<String, List<MetadataException>> scripts) throws IOException {
     this.scripts = Map.copyOf(scripts);
     InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     http = HttpServer.create(anyPort, scripts.size());
@@ -82,7 +75,7 @@ final class ScriptedMaster implements AutoCloseable {
 
   private Optional<MetadataException> next(String path) {
     int earlier = attempts.merge(path, 1, Integer::sum) - 1;
-    return scripts.get(path).errors().stream().skip(earlier).findFirst();
+    return scripts.get(path).stream().skip(earlier).findFirst();
   }
 
   private void answer(HttpExchange exchange) throws IOException {
@@ -101,11 +94,7 @@ final class ScriptedMaster implements AutoCloseable {
       return;
     }
     MetadataException error = failure.get();
-    Json plain = ErrorJson.of(error.code().name(), error.getMessage(), error.context());
-    send(
-        exchange,
-        HttpStatus.of(error.code()),
-        scripts.get(path).advises() ? ErrorJson.of(error) : Json.object().put("error", plain));
+    send(exchange, HttpStatus.of(error.code()), ErrorJson.of(error));
   }
 
   private static void send(HttpExchange exchange, int status, Json json) throws IOException {
@@ -123,8 +112,7 @@ final class ScriptedMaster implements AutoCloseable {
     if (error.isEmpty()) {
       return response.setDone(Done.getDefaultInstance()).build();
     }
-    ErrorInfo plain = error.get().toBuilder().clearRetry().clearOutcome().build();
-    return response.setError(scripts.get(path).advises() ? error.get() : plain).build();
+    return response.setError(error.get()).build();
   }
 
   @Override

@@ -14,8 +14,6 @@ ERRORS: dict[str, type[OSError]] = {
 _ERRNOS = {
     "NOT_FOUND": errno.ENOENT, "ALREADY_EXISTS": errno.EEXIST, "NOT_A_DIRECTORY": errno.ENOTDIR, "NOT_A_FILE": errno.EISDIR,
     "PERMISSION_DENIED": errno.EACCES, "NOT_EMPTY": errno.ENOTEMPTY, "CROSS_MOUNT": errno.EXDEV, "READ_ONLY": errno.EROFS}
-# Codes that say nothing about an earlier attempt. Used only for masters of earlier releases, whose errors have no `outcome`.
-UNSETTLED = ("", "UNAUTHENTICATED", "OPERATION_ID_EXPIRED", "EPOCH_CHANGED", "UNSUPPORTED", "INTERNAL", "CORRUPT")
 OLDER_MASTER = "OLDER_MASTER"  # The code for a master that has refused this client's version.
 RETRIES = ("elsewhere", "later", "limited")
 
@@ -45,12 +43,13 @@ class Refusal(NamedTuple):
     @staticmethod
     def read(status: int, reason: str, body: bytes) -> "Refusal":
         try:
-            return Refusal.of(json.loads(body)["error"], status)
+            return Refusal.of(json.loads(body)["error"])
         except (ValueError, KeyError, TypeError):
-            return Refusal("", f"HTTP Error {status}: {reason}", _retry_for(status), "unknown")
+            # The response of a proxy has no advice.
+            return Refusal("", f"HTTP Error {status}: {reason}", "later" if status in (429, 502, 503, 504) else "never", "unknown")
 
     @staticmethod
-    def of(error: dict[str, Any], status: int) -> "Refusal":
+    def of(error: dict[str, Any]) -> "Refusal":
         code = error["code"]
         text = f"{error['message']} ({code})"
         context = error.get("context") or {}
@@ -59,9 +58,7 @@ class Refusal(NamedTuple):
                            "Upgrade all masters first, or use the package of their release", "never", "attempt_failed")
         if "stale" in context:
             text += ". If this path is cached, pass sync_interval=0 to compare it with the store first"
-        final = status in (400, 403, 404, 409, 412, 413) and code not in UNSETTLED
-        outcome = error.get("outcome", "failed" if final else "unknown")
-        return Refusal(code, text, error.get("retry", _retry_for(status)), outcome, context.get("progress id", ""),
+        return Refusal(code, text, error["retry"], error["outcome"], context.get("progress id", ""),
                        context.get("excluded", ""), context.get("unloaded", ""))
 
     def exception(self) -> OSError:
@@ -83,7 +80,7 @@ class CutOff(Exception):
     """A listing has ended with an error in place of its last line."""
 
     def __init__(self, error: dict[str, Any]) -> None:
-        self.refusal = Refusal.of(error, 503)
+        self.refusal = Refusal.of(error)
 
     def is_resumable(self) -> bool:
         """The next request gets a new view, and reads the token again, which may have been renewed during the listing."""
@@ -92,11 +89,6 @@ class CutOff(Exception):
 
 class Interrupted(Exception):
     """A connection broke in the middle of a listing. The entries that had arrived were kept."""
-
-
-def _retry_for(status: int) -> str:
-    """The advice for a response that has none: one of a proxy or of an earlier release."""
-    return "later" if status in (429, 502, 503, 504) else "never"
 
 
 def code_of(error: OSError) -> str:

@@ -54,19 +54,19 @@ class CadastreFileSystem(MetadataMethods):
 
     def __init__(self, masters: Union[str, list[str]] = "", token: str = "", tls_ca: str = "", user: str = "",
                  sync_interval: Union[str, int, None] = "", store_options: Optional[dict[str, dict[str, Any]]] = None,
-                 timeout: Union[float, str] = 60, sync_tables: Union[bool, str] = True, list_gzip: Union[bool, str] = True,
+                 timeout: Union[float, str] = 60, sync_tables: Union[bool, str] = True, *,
                  length_check: Union[bool, str] = True, commit_wait: Union[float, str] = 3,
                  groups: Union[str, list[str], None] = None, s3_from_mount: Union[bool, str] = False,
                  absence_check: Union[bool, str] = True, allow_skipped: Union[bool, str] = False, **kwargs: Any) -> None:
         super().__init__(**{name: value for name, value in kwargs.items() if name != "max_paths"})
         warn_of_unknown(kwargs, CadastreFileSystem.__init__)
         # Options from environment variables and INI files are strings.
-        tables, gzip = flag("sync_tables", sync_tables), flag("list_gzip", list_gzip)
+        tables = flag("sync_tables", sync_tables)
         addresses = masters if isinstance(masters, str) else ",".join(masters)
         interval = "" if sync_interval is None else str(sync_interval)
         warn_of_bare_number("sync_interval", interval)
         cluster = Masters(addresses, Identity(token, user, groups), tls_ca, seconds("timeout", timeout))
-        self._namespace = Namespace(cluster, interval, tables, gzip, flag("allow_skipped", allow_skipped))
+        self._namespace = Namespace(cluster, interval, tables, flag("allow_skipped", allow_skipped))
         self._one_call = self._namespace.calls.one
         self._savings = self._namespace.savings
         listed = ListedFiles(self._namespace, *listings_limits(kwargs))

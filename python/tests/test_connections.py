@@ -1,6 +1,5 @@
 """Connections, routing and resumed listings, against HTTP servers that count what they receive."""
 
-import gzip
 import json
 import os
 import socket
@@ -22,6 +21,7 @@ from cadastre_fsspec.cluster import endpoint, listing, masters, routing
 from cadastre_fsspec.cluster.epochs import Epochs
 from cadastre_fsspec.runtime.process import this_process
 from conftest import Place, fill
+from frames import blocks
 
 CERTIFICATES = Path(__file__).parents[2] / "server/src/test/resources/openssl"
 HANG_UP = b"<hang up>"  # At the end of a response: the server closes the connection there.
@@ -107,8 +107,8 @@ def response(body: bytes, status: int = 200, header: str = "") -> bytes:
     return f"HTTP/1.1 {status} \r\n{header}Content-Length: {len(body)}\r\n\r\n".encode() + body
 
 
-def chunked(body: bytes, header: str = "", ending: bytes = b"0\r\n\r\n") -> bytes:
-    return f"HTTP/1.1 200 \r\n{header}Transfer-Encoding: chunked\r\n\r\n{len(body):x}\r\n".encode() + body + b"\r\n" + ending
+def chunked(body: bytes, ending: bytes = b"0\r\n\r\n") -> bytes:
+    return f"HTTP/1.1 200 \r\nTransfer-Encoding: chunked\r\n\r\n{len(body):x}\r\n".encode() + body + b"\r\n" + ending
 
 
 def usual(request: Any) -> bytes:
@@ -117,8 +117,8 @@ def usual(request: Any) -> bytes:
     if "/count" in request.target:
         return response(b'{"files": 2, "directories": 1, "bytes": 2}')
     if "recursive" in request.target:
-        return chunked(gzip.compress(files("/t/a", "/t/b") + end(2)), "Content-Encoding: gzip\r\n")
-    return response(files("/t/a") + end(1) if "/list" in request.target else files("/t"))
+        return chunked(blocks(files("/t/a", "/t/b") + end(2)))
+    return response(blocks(files("/t/a") + end(1)) if "/list" in request.target else files("/t"))
 
 
 @pytest.mark.parametrize("tls", [False, True])
@@ -287,10 +287,10 @@ def test_a_proxy_may_require_a_user_agent_and_respond_with_203(serve: Serve) -> 
 
 
 def test_a_listing_resumes_after_its_last_entry(serve: Serve) -> None:
-    responses = [chunked(files("/t/a", "/t/b") + error("VIEW_EXPIRED")),
-                 chunked(files("/t/c") + b'{"path":"/t/d', ending=HANG_UP),
-                 chunked(gzip.compress(files("/t/d"))[:-8], "Content-Encoding: gzip\r\n", HANG_UP),
-                 chunked(end(0))]
+    responses = [chunked(blocks(files("/t/a", "/t/b") + error("VIEW_EXPIRED"))),
+                 chunked(blocks(files("/t/c", "/t/d"))[:-8], ending=HANG_UP),
+                 chunked(blocks(files("/t/d")), ending=HANG_UP),
+                 chunked(blocks(end(0)))]
     server = serve(lambda request: responses.pop(0))
     assert CadastreFileSystem(server.address, timeout=0).ls("/t", detail=False) == ["/t/a", "/t/b", "/t/c", "/t/d"]
     positions = [parse_qs(urlsplit(request.target).query).get("after") for request in server.requests]
@@ -315,7 +315,7 @@ def test_a_real_listing_can_break_off_after_every_entry(
 
     def first_entry(response: Any) -> Iterator[Any]:
         first = next(parts(response))
-        yield first if isinstance(first, dict) else listing.Lines(first.entries()[:1])
+        yield first if isinstance(first, dict) else SimpleNamespace(entries=lambda: first.entries()[:1])
         raise ConnectionResetError
 
     monkeypatch.setattr(listing, "_parts", first_entry)

@@ -16,6 +16,7 @@ from cadastre_fsspec import CadastreFileSystem, NoAnswer, version
 from cadastre_fsspec.cluster import masters
 from cadastre_fsspec.cluster.epochs import Epochs
 from conftest import Place
+from frames import blocks
 
 OK = b"HTTP/1.0 200 OK\r\n\r\n"
 ENTRY = b'{"path":"/t/a","type":"directory","incomplete":false}\n'
@@ -33,7 +34,9 @@ class Server:
         class Handler(BaseHTTPRequestHandler):
             def do_GET(self) -> None:
                 server.requests.append(self.headers)
-                self.wfile.write(responses[min(len(server.requests), len(responses)) - 1])
+                response = responses[min(len(server.requests), len(responses)) - 1]
+                is_listing = self.path.startswith("/v1/list") and response.startswith(OK)
+                self.wfile.write(OK + blocks(response.removeprefix(OK)) if is_listing else response)
 
             def do_POST(self) -> None:
                 self.rfile.read(int(self.headers["Content-Length"]))
@@ -68,13 +71,12 @@ def serve(monkeypatch: pytest.MonkeyPatch) -> Iterator[Serve]:
 
 
 def error(status: int, code: str, **advice: Any) -> bytes:
+    advice = {"retry": "never", "outcome": "failed"} | advice
     return b"HTTP/1.0 %d No\r\n\r\n" % status + json.dumps({"error": {"code": code, "message": "No", **advice}}).encode()
 
 
-def of_epoch(epoch: int, group: Optional[str]) -> bytes:
-    """Without a group, the master is of a release that has no epoch header."""
-    header = f"Cadastre-Epoch: {epoch} c {group}\r\n" if group else ""
-    return f'HTTP/1.0 200 OK\r\n{header}\r\n{{"epoch":{epoch}}}'.encode()
+def of_epoch(epoch: int, group: str) -> bytes:
+    return f"HTTP/1.0 200 OK\r\nCadastre-Epoch: {epoch} c {group}\r\n\r\n{{}}".encode()
 
 
 @pytest.mark.parametrize("cut", [b"", ENTRY, ENTRY + b'{"end":true,"entries":2}\n', ENTRY + b'{"pa',
@@ -149,11 +151,9 @@ def test_a_change_that_was_never_sent_has_no_unknown_outcome() -> None:
     (error(502, "PARTIAL", retry="never", outcome="unknown"), 1, NoAnswer),
     (error(503, "NEW_CODE", retry="new advice", outcome="new outcome"), 1, NoAnswer),
     (error(500, "NEW_CODE", retry="never", outcome="failed"), 1, OSError),
-    # A master of an earlier release, and a proxy.
-    (error(503, "NOT_LEADER"), 6, None),
-    (error(404, "NOT_FOUND"), 1, FileNotFoundError),
-    (error(409, "EPOCH_CHANGED"), 1, NoAnswer),
+    # A proxy.
     (b"HTTP/1.0 504 Gateway Timeout\r\n\r\n", 6, None),
+    (b'HTTP/1.0 503 No\r\n\r\n{"error":{"code":503,"message":"No"}}', 6, None),
     (b"HTTP/1.0 403 Forbidden\r\n\r\n", 1, NoAnswer)])
 def test_a_change_is_repeated_as_the_error_advises(serve: Serve, response: bytes, attempts: int, raised: Any) -> None:
     server = serve(*[response] * 5, OK + b"{}")
@@ -182,18 +182,17 @@ def test_the_grpc_port_is_recognized(serve: Serve) -> None:
         CadastreFileSystem(serve(b"\0\0\x12\x04").address, timeout=0).ls("/t")
 
 
-@pytest.mark.parametrize("old_group", ["c", None])
-def test_masters_that_a_recovery_has_replaced_get_no_change(
-        serve: Serve, monkeypatch: pytest.MonkeyPatch, old_group: Optional[str]) -> None:
+def test_each_change_names_the_highest_epoch_so_that_a_replaced_master_refuses_it(
+        serve: Serve, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(Epochs, "GRACE_SECONDS", 60)
-    old, new = serve(of_epoch(1, old_group)), serve(of_epoch(2, "g"))
+    old = serve(of_epoch(1, "c"), error(503, "UNAVAILABLE", retry="elsewhere", outcome="attempt_failed"))
+    new = serve(of_epoch(2, "g"))
     fs = CadastreFileSystem(f"{old.address},{new.address}", timeout=0)
     fs.rm_file("/t")
-    assert [change["Cadastre-Epoch"] for change in new.changes] == ["2 c g"]
     new.stop()
-    with pytest.raises(NoAnswer, match="has seen epoch 2"):
+    with pytest.raises(NoAnswer):
         fs.rm_file("/t")
-    assert old.changes == []
+    assert [{change["Cadastre-Epoch"] for change in server.changes} for server in (old, new)] == [{"2 c g"}] * 2
 
 
 def test_one_older_master_stops_every_call(serve: Serve, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -269,7 +268,8 @@ def test_options_may_be_strings_as_in_environment_variables(serve: Serve) -> Non
 
 
 def test_a_wait_outlasts_an_outage_and_an_incomplete_file(serve: Serve) -> None:
-    server = serve(error(404, "NOT_FOUND"), b"", error(503, "UNAVAILABLE"), OK + ENTRY.replace(b"false", b"true"), OK + ENTRY)
+    server = serve(error(404, "NOT_FOUND"), b"", error(503, "UNAVAILABLE", retry="elsewhere", outcome="attempt_failed"),
+                   OK + ENTRY.replace(b"false", b"true"), OK + ENTRY)
     assert not CadastreFileSystem(server.address, timeout=0).wait("/t/a")["incomplete"]
 
 
@@ -282,9 +282,10 @@ def test_a_failed_wait_is_not_a_timeout(serve: Serve, responses: list[bytes], ti
 
 @pytest.mark.parametrize("end, mount, message", [
     (b"", b"", "incomplete after 1"),
-    (b'{"error":{"code":"VIEW_EXPIRED","message":"No"}}\n', b"", "VIEW_EXPIRED"),
+    (b'{"error":{"code":"VIEW_EXPIRED","message":"No","retry":"never","outcome":"failed"}}\n', b"", "VIEW_EXPIRED"),
     (b'{"end":true,"entries":1}\n', b'{"path":"/t/a","mountId":1}', "A mount changed")])
 def test_an_inventory_is_of_one_state_or_fails(serve: Serve, end: bytes, mount: bytes, message: str) -> None:
-    server = serve(OK + b'{"mounts":[]}', OK + b'{"path":"/t/a","modifiedMillis":1}\n' + end, OK + b'{"mounts":[%b]}' % mount)
+    entry = b'{"path":"/t/a","type":"file","size":0,"modifiedMillis":1,"owner":"","group":"","incomplete":false}\n'
+    server = serve(OK + b'{"mounts":[]}', OK + entry + end, OK + b'{"mounts":[%b]}' % mount)
     with pytest.raises(NoAnswer, match=message):
         CadastreFileSystem(server.address, timeout=0).inventory("/t").read_all()

@@ -1,6 +1,5 @@
 """Keeps a client away from masters that a recovery has replaced."""
 
-import json
 import re
 import threading
 import time
@@ -14,18 +13,15 @@ from ..version import FIELD, VERSION
 
 
 class Epoch(NamedTuple):
-    """One history of a cluster. The ids are empty if the master does not report them."""
+    """One history of a cluster."""
 
     number: int = 0
     cluster: str = ""
     group: str = ""
 
-    def same_cluster(self, other: "Epoch") -> bool:
-        return not self.cluster or other.cluster in ("", self.cluster)
-
 
 class Epochs:
-    """The epochs that the masters have reported. A client never uses a lower epoch than it has seen."""
+    """The epochs that the masters have reported. Each request names the highest, so that a master of a lower one refuses it."""
 
     HEADER = "Cadastre-Epoch"
     PROBE = f"/v1/status?{FIELD}={VERSION}&path=/&readLevel=local"
@@ -34,7 +30,7 @@ class Epochs:
     def __init__(self, masters: list[str], send_probe: Callable[[str], Any]) -> None:
         self._unsurveyed = masters if len(masters) > 1 else []
         self._send_probe = send_probe
-        self._reported: dict[str, Epoch] = {}  # A master leaves this when a request to it fails: it may have restarted.
+        self._reported: dict[str, Epoch] = {}
         self._highest = Epoch()
         self._older_master = ""
 
@@ -43,13 +39,13 @@ class Epochs:
         if not (masters := self._unsurveyed):
             return
         self._older_master = ""
-        troubles: "SimpleQueue[str]" = SimpleQueue()
+        answers: "SimpleQueue[bool]" = SimpleQueue()
         for master in masters:
-            threading.Thread(target=lambda each=master: troubles.put(self._probe(each)), daemon=True).start()
+            threading.Thread(target=lambda each=master: answers.put(self._probe(each)), daemon=True).start()
         end = None
         with suppress(Empty):
             for _ in masters:
-                if not troubles.get(timeout=end and max(0, end - time.monotonic())):
+                if answers.get(timeout=end and max(0, end - time.monotonic())):
                     end = end or time.monotonic() + self.GRACE_SECONDS
         if self._older_master:  # The others may forward to that one.
             raise NoAnswer(self._older_master)
@@ -61,34 +57,21 @@ class Epochs:
                                "Stop the masters of one group")
         self._unsurveyed = []
 
-    def _probe(self, master: str) -> str:
-        """Returns why the master cannot be asked; empty if it has answered."""
+    def _probe(self, master: str) -> bool:
+        """Returns whether the master has answered."""
         try:
             with self._send_probe(master) as answer:
                 body = answer.read()
             if answer.status == 400 and (refusal := Refusal.read(answer.status, answer.reason, body)).code == OLDER_MASTER:
                 self._older_master = f"{master}: {refusal.text}"
-            if self.saw(master, answer.headers):
-                return ""
-            if answer.status == 200:
-                self._note(master, Epoch(int(json.loads(body).get("epoch", 1))))
-            elif answer.status >= 500:
-                return Refusal.read(answer.status, answer.reason, body).text
-        except Exception as failure:  # Whatever it is, `survey` waits for this result.
-            return f"no complete response: {failure}"
-        return ""
+            return self.saw(master, answer.headers) or bool(answer.status < 500)
+        except Exception:  # Whatever it is, `survey` waits for this result.
+            return False
 
-    def headers(self, master: str) -> dict[str, str]:
-        """What makes a master of a lower epoch refuse a request. One of an earlier release ignores it, and is checked here."""
-        if self._highest.number > 1 and master not in self._reported and (trouble := self._probe(master)):
-            raise Skipped(trouble)
+    def headers(self) -> dict[str, str]:
+        """What makes a master of a lower epoch refuse a request."""
         highest = self._highest
-        epoch = self._reported.get(master, highest)
-        if epoch.number < highest.number and epoch.same_cluster(highest):
-            self.lost(master)
-            raise Skipped(f"serves epoch {epoch.number}, but this client has seen epoch {highest.number} of the cluster. "
-                          "If the recovery was undone, restart the client")
-        return {self.HEADER: " ".join(map(str, highest))} if highest.number > 1 and highest.cluster else {}
+        return {self.HEADER: " ".join(map(str, highest))} if highest.number > 1 else {}
 
     def saw(self, master: str, headers: Any) -> bool:
         """Notes the epoch in the headers of a response, if they have one."""
@@ -99,15 +82,6 @@ class Epochs:
     def _note(self, master: str, epoch: Epoch) -> None:
         with this_process().lock:
             self._reported[master] = epoch
-            highest = self._highest
             # A cluster that was set up anew has another id, and starts at epoch 1.
-            if (epoch.number, bool(epoch.cluster)) > (highest.number, bool(highest.cluster)) or not epoch.same_cluster(highest):
+            if epoch.number > self._highest.number or epoch.cluster != self._highest.cluster:
                 self._highest = epoch
-
-    def lost(self, master: str) -> None:
-        with this_process().lock:
-            self._reported.pop(master, None)
-
-
-class Skipped(Exception):
-    """A request was not sent, and is to go to another master."""

@@ -1,18 +1,14 @@
 """Reads a listing from one or more responses."""
 
-import json
 import logging
-import zlib
 from functools import lru_cache
 from http.client import HTTPException, HTTPResponse
-from typing import Any, Iterable, Iterator, Union
+from typing import Any, Iterator, Union
 
 from ..errors import CutOff, Interrupted, NoAnswer
-from .blocks import MEDIA_TYPE, Block, read_frames
+from .blocks import Block, read_frames
 
-ACCEPT = MEDIA_TYPE + ", application/x-ndjson;q=0.5"
 _CHUNK_BYTES = 256 << 10
-_GZIP = 16 + zlib.MAX_WBITS
 _LOG = logging.getLogger("cadastre_fsspec")
 
 
@@ -42,25 +38,6 @@ def for_fsspec(status: dict[str, Any]) -> dict[str, Any]:
     return status
 
 
-class Lines:
-    """Like a Block, for the JSON lines that masters before 0.3.0 send."""
-
-    def __init__(self, lines: list[dict[str, Any]]) -> None:
-        self._lines = lines
-
-    def __len__(self) -> int:
-        return len(self._lines)
-
-    def column(self, member: str) -> list[Any]:
-        return [line.get(member) for line in self._lines]
-
-    def entries(self) -> list[dict[str, Any]]:
-        return [for_fsspec(line) for line in self._lines]
-
-
-Batch = Union[Block, Lines]
-
-
 class Listing:
     """If a response breaks off or its view expires, the next one resumes after the last entry, possibly on a newer state."""
 
@@ -84,7 +61,7 @@ class Listing:
                     last = part
                 else:
                     lines += part.entries()
-        except (HTTPException, OSError, zlib.error) as failure:
+        except (HTTPException, OSError) as failure:
             if not lines and not last:
                 raise OSError(str(failure)) from failure
             broken = True
@@ -101,7 +78,7 @@ class Listing:
             raise Interrupted()
 
 
-def of_one_state(response: HTTPResponse, allow_skipped: bool) -> Iterator[Batch]:
+def of_one_state(response: HTTPResponse, allow_skipped: bool) -> Iterator[Block]:
     """The entries of a response as they arrive. Raises NoAnswer where a Listing would resume."""
     count = 0
     last: dict[str, Any] = {}
@@ -113,7 +90,7 @@ def of_one_state(response: HTTPResponse, allow_skipped: bool) -> Iterator[Batch]
                 count += len(part)
                 yield part
         why = "the response ended early"
-    except (HTTPException, OSError, ValueError, zlib.error) as failure:
+    except (HTTPException, OSError, ValueError) as failure:
         why = str(failure)
     if "error" in last:
         refusal = CutOff(last["error"]).refusal
@@ -128,24 +105,12 @@ def of_one_state(response: HTTPResponse, allow_skipped: bool) -> Iterator[Batch]
         _LOG.warning("The inventory may be stale or incomplete: %s", last["staleReason"])
 
 
-def _parts(response: HTTPResponse) -> Iterator[Union[Batch, dict[str, Any]]]:
+def _parts(response: HTTPResponse) -> Iterator[Union[Block, dict[str, Any]]]:
     """The entries of a response as they arrive, and then its last line."""
-    blocks = response.getheader("Content-Type", "").startswith(MEDIA_TYPE)
-    return read_frames(_chunks(response)) if blocks else _read_lines(_chunks(response))
-
-
-def _read_lines(chunks: Iterable[bytes]) -> Iterator[Union[Batch, dict[str, Any]]]:
-    rest = b""
-    for chunk in chunks:
-        text, _, rest = (rest + chunk).rpartition(b"\n")
-        # One call for many lines is faster, and the entries share the strings of their keys.
-        lines = json.loads(b"[" + text.replace(b"\n", b",") + b"]")
-        last = [lines.pop()] if lines and "path" not in lines[-1] else []
-        yield from [Lines(lines), *last]
+    return read_frames(_chunks(response))
 
 
 def _chunks(response: HTTPResponse) -> Iterator[bytes]:
-    gzip = zlib.decompressobj(_GZIP) if response.getheader("Content-Encoding") == "gzip" else None
     while data := response.read1(_CHUNK_BYTES):
-        yield gzip.decompress(data) if gzip else data
+        yield data
     response.read()  # Marks a response with Content-Length as complete, which read1 does not in all versions of Python.

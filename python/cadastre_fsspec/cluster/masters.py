@@ -13,7 +13,7 @@ from ..errors import ERRORS, RETRIES, CutOff, Interrupted, NoAnswer, Refusal
 from ..runtime.process import this_process
 from ..version import FIELD, VERSION
 from .endpoint import NotSent, tls_context
-from .epochs import Epochs, Skipped
+from .epochs import Epochs
 from .identity import Identity
 from .redirects import BadRedirect, RedirectedEndpoint
 from .routing import Routing
@@ -106,11 +106,8 @@ class Masters:
                 self._routing.served(master)
                 return result
             except Interrupted:
-                self._lost(master)
-                raise
-            except Skipped as skipped:
                 self._routing.failed(master)
-                refusal = Refusal("", str(skipped), "elsewhere", "attempt_failed")
+                raise
             except _Refused as refused:
                 sent = True
                 refusal = refused.refusal
@@ -123,13 +120,13 @@ class Masters:
                     raise refusal.exception() from None
             except BadRedirect as redirect:
                 sent = True
-                self._lost(master)
+                self._routing.failed(master)
                 refusal = Refusal("", str(redirect), "elsewhere" if len(self._urls) > 1 else "never", "unknown")
             except CutOff as cut:
                 refusal = cut.refusal._replace(text=f"no complete response: {cut.refusal.text}")
             except (HTTPException, OSError, ValueError) as failure:
                 sent |= not isinstance(failure, NotSent)
-                self._lost(master)
+                self._routing.failed(master)
                 why = "not the HTTP port of a master" if type(failure) is BadStatusLine else f"no complete response: {failure}"
                 refusal = Refusal("", why, "elsewhere", "unknown")
             if refusal.progress_id not in ("", progress_id):
@@ -155,7 +152,7 @@ class Masters:
     def _send(self, master: str, route: str, data: Optional[bytes], headers: dict[str, str], read: Callable[[Any], T],
               owner: Optional[ExitStack]) -> T:
         """An `owner` takes over a successful response, which is otherwise closed after `read`."""
-        headers = headers | self._epochs.headers(master)
+        headers = headers | self._epochs.headers()
         works = (lambda: self._works(master)) if len(self._urls) > 1 else None  # A single master has no substitute.
         request = self._endpoints[master].request(f"/v1/{route}", data, headers, self._timeout + _SLACK_SECONDS, works)
         if owner:
@@ -178,10 +175,6 @@ class Masters:
         # A master that has just made a change is the best guess while the leader is unknown.
         self._routing.saw_leader(response.headers[_LEADER_HEADER], master if change and succeeded else None)
         return succeeded
-
-    def _lost(self, master: str) -> None:
-        self._epochs.lost(master)
-        self._routing.failed(master)
 
     def _works(self, master: str) -> bool:
         """Tells a slow call from a master that cannot serve it. One that refuses the check because it is busy works."""

@@ -8,10 +8,11 @@ from typing import Any, Callable, Iterator, Optional, Sequence
 from urllib.parse import quote
 
 from ..drivers.kinds import StoreKinds
-from ..errors import Interrupted, NoAnswer, Refusal, code_of, is_partly_done
+from ..errors import Interrupted, NoAnswer, code_of, is_partly_done
 from ..runtime.calls import Calls
+from .blocks import MEDIA_TYPE, Block
 from .identity import header_value
-from .listing import ACCEPT, Batch, Listing, check_skipped, for_fsspec, of_one_state
+from .listing import Listing, check_skipped, for_fsspec, of_one_state
 from .masters import Masters
 from .mounts import Mounts
 from .savings import NEUTRAL, Headers, Savings
@@ -61,7 +62,7 @@ def _read_flags(verifies: bool, confirms: bool) -> dict[str, Any]:
 class Namespace:
     """Names and attributes in the cluster. Caches only the kinds of stores, and the mount table during one call."""
 
-    def __init__(self, masters: Masters, sync_interval: str, sync_tables: bool, list_gzip: bool, allow_skipped: bool) -> None:
+    def __init__(self, masters: Masters, sync_interval: str, sync_tables: bool, allow_skipped: bool) -> None:
         self._masters = masters
         self._allow_skipped = allow_skipped
         self.savings = Savings()
@@ -70,9 +71,8 @@ class Namespace:
         self.on_change: Callable[[str], None] = lambda path: None  # Also called if a change may have happened.
         masters.extra_headers = self.savings.report
         self._interval = {"syncInterval": sync_interval} if sync_interval else {}
-        # These are headers because masters of earlier releases refuse fields that they do not know.
         self._read_headers = {"Cadastre-Sync-Tables": "true"} if sync_tables else {}
-        self._list_headers = self._read_headers | {"Accept": ACCEPT} | ({"Accept-Encoding": "gzip"} if list_gzip else {})
+        self._list_headers = self._read_headers | {"Accept": MEDIA_TYPE}
         interval = header_value("sync_interval", sync_interval.strip())
         self._change_headers = self._read_headers | ({"Cadastre-Sync-Interval": interval} if interval else {})
 
@@ -110,15 +110,10 @@ class Namespace:
             found |= {path: _unloaded(path, uri) for path, uri in result.get("unloaded", {}).items()}
         return found
 
-    def open_files(self, paths: Sequence[str]) -> Optional[set[str]]:
-        """The files that their store reports as open for writing; None on masters before 0.4.0."""
-        try:
-            results = [self._masters.query("batch/open", {"paths": batch}, NEUTRAL) for batch in in_batches(paths)]
-            return {path for result in results for path in result["open"]}
-        except (FileNotFoundError, NoAnswer) as error:
-            if isinstance(error, NoAnswer) and error.temporary:
-                raise
-            return None
+    def open_files(self, paths: Sequence[str]) -> set[str]:
+        """The files that their store reports as open for writing."""
+        results = [self._masters.query("batch/open", {"paths": batch}, NEUTRAL) for batch in in_batches(paths)]
+        return {path for result in results for path in result["open"]}
 
     def try_batch(self, route: str, paths: list[str]) -> Optional[Entry]:
         """Changes many files of a bucket. Returns None if it has changed nothing, and each file needs its own call."""
@@ -143,7 +138,7 @@ class Namespace:
         """False if the cluster has no entry at this path. Sends no request to the store."""
         try:
             self.loaded_totals(path)
-        except (OSError, NoAnswer) as error:  # Early releases lack `skipSync`.
+        except (OSError, NoAnswer) as error:
             if isinstance(error, NoAnswer) and error.temporary:
                 raise
             return not isinstance(error, FileNotFoundError)
@@ -174,10 +169,6 @@ class Namespace:
             return for_fsspec(self._masters.get("status", query, self._read_headers | NEUTRAL, json.load))
         except FileNotFoundError:
             return None
-        except NoAnswer as error:
-            if access and error.refusal and error.refusal.code == "INVALID_ARGUMENT":  # Masters of earlier releases lack `access`.
-                return self.refresh(path)
-            raise
         finally:
             self.on_change(path)
 
@@ -221,7 +212,7 @@ class Namespace:
         return listing.entries
 
     @contextmanager
-    def subtree(self, path: str, fields: str, allow_skipped: bool) -> Iterator[Iterator[Batch]]:
+    def subtree(self, path: str, fields: str, allow_skipped: bool) -> Iterator[Iterator[Block]]:
         """Streams all entries below a path. They show one state, which is fixed when the block begins."""
         query = {"path": path, "recursive": "true", **self._query}
         with self._masters.stream("list", query, self._list_headers | {"Cadastre-Fields": fields}) as response:
@@ -262,17 +253,8 @@ class Namespace:
 
     def delete_version(self, entry: Entry) -> None:
         """Deletes a file only if it still has the contents of this status, and a directory only if it is empty."""
-        path, fingerprint = entry["name"], entry.get("fingerprint") if entry["type"] == "file" else None
-        if fingerprint:
-            try:
-                self.change("delete", path=path, id=entry["id"], fingerprint=fingerprint)
-                return
-            except OSError as error:
-                if code_of(error) != "INVALID_ARGUMENT":  # Masters before 0.3.0 lack `fingerprint`.
-                    raise
-            if (now := self.refresh(path)) and now.get("fingerprint") != fingerprint:
-                raise Refusal("INODE_CHANGED", f"The file has other contents: {path}", "never", "failed").exception()
-        self.change("delete", path=path, id=entry["id"])
+        fingerprint = entry.get("fingerprint") if entry["type"] == "file" else None
+        self.change("delete", path=entry["name"], id=entry["id"], **({"fingerprint": fingerprint} if fingerprint else {}))
 
     def invalidate(self, paths: list[str], recursive: bool) -> None:
         for batch in in_batches(paths):

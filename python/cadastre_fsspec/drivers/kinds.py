@@ -21,7 +21,7 @@ class StoreKinds:
 
     def is_object(self, uri: str) -> bool:
         """Reads the mount table once for each store, unless the scheme decides. False outside mounts."""
-        if not uri or is_s3(uri) or uri.startswith(("file:", "hdfs:")):  # Masters before 0.4.0 report no kind for these.
+        if not uri or is_s3(uri) or uri.startswith(("file:", "hdfs:")):
             return is_s3(uri)
         if _store_of(uri) not in self._by_store:
             self._by_store |= {_store_of(mount["storeUri"]): mount.get("storeKind") == "object-store" for mount in self._mounts()}

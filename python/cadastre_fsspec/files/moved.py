@@ -17,12 +17,8 @@ _LOG = logging.getLogger("cadastre_fsspec")
 
 
 def keep_xattrs(namespace: Namespace, source: Entry, path: str, uri: str) -> None:
-    fields: dict[str, dict[str, str]] = {}  # Masters before 0.5.0 refuse `binaryXattrs`.
-    for xattr in source.get("xattrs", []):
-        field, form = ("xattrs", "text") if "text" in xattr else ("binaryXattrs", "base64")
-        fields.setdefault(field, {})[xattr["name"]] = xattr[form]
-    if fields:
-        namespace.change("attributes", path=path, **fields)
+    if xattrs := {xattr["name"]: xattr["base64"] for xattr in source.get("xattrs", [])}:
+        namespace.change("attributes", path=path, binaryXattrs=xattrs)
     old = local_path(source.get("storeUri", ""))
     with _or_warn(source, "the extended attributes that it has on its disk"):
         for name in _user_xattrs(old):

@@ -18,7 +18,7 @@ from ..runtime.workers import concurrently
 from .links import check_target
 
 T = TypeVar("T")
-# Masters of earlier releases delete a file before they rename another over it. Each further attempt needs another such rename.
+# A store without an atomic replace deletes a file before it renames another over it. Each further attempt needs such a rename.
 _MAX_ATTEMPTS = 10
 _MAX_PAUSE_SECONDS = 0.2
 

@@ -182,7 +182,7 @@ class Draft:
         """As `withdraw`, for a writer that has sent no request that publishes an object."""
         self.withdraw()
         if not self._id:
-            with suppress(OSError, NoAnswer):  # The upload expires instead. Masters before 0.3.0 lack the route.
+            with suppress(OSError, NoAnswer):  # The upload expires instead.
                 self._namespace.change("abort", path=self._path)
 
     def withdraw_after_failed_upload(self) -> None:
@@ -244,12 +244,7 @@ class Writer:
         if begun:
             return begun
         try:
-            try:
-                return self._create(path, path, exclusive, original, overwrite=True)
-            except OSError as error:
-                if code_of(error) != "INVALID_ARGUMENT":  # Masters of earlier releases do not know `overwrite`.
-                    raise
-            return self._create(path, path, exclusive, original)
+            return self._create(path, path, exclusive, original, overwrite=True)
         except FileExistsError:
             return self._draft_beside(path, exclusive, original)
 

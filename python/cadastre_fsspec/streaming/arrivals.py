@@ -34,8 +34,6 @@ class Arrivals:
         return [file for file in self._files.values() if self._selection.takes(file.path)]
 
     def apply(self, change: Entry) -> None:
-        if "newContents" not in change:
-            raise OSError("The masters are older than 0.3.0, so their feeds do not say which files are new; upgrade them")
         path = change["path"]
         if "oldPath" in change:
             for file in self._remove(change["oldPath"], change["type"]):

@@ -66,10 +66,7 @@ class Writers:
         local = {file.path: path for file in files if (path := local_path(file.uri or ""))}
         written = _open_for_writing() if local else set()
         opened = {path for path in local if os.path.realpath(local[path]) in written}
-        in_hdfs = current._namespace.open_files([file.path for file in files if _is_hdfs(file.uri or "")])
-        if in_hdfs is None:
-            self._notices.warn("hdfs", "Masters before 0.4.0 cannot tell that a file in HDFS is open, so it can get several rows")
-        opened |= in_hdfs or set()
+        opened |= current._namespace.open_files([file.path for file in files if _is_hdfs(file.uri or "")])
         if opened:
             self._notices.warn("open", f"{min(opened)} is open for writing, and gets its row when it is closed. "
                                        "For a row after each change, set quietPeriod to 0")

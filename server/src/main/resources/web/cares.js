@@ -63,7 +63,7 @@ function ofLoads(loads) {
   return [...failed, ...late];
 }
 
-/** A master of an older release sends no codes. An unreachable member is reported as such, and not again here. */
+/** An unreachable member is reported as such, and not again here. */
 function ofWarnings({ warnings, unknown }, quorum) {
   const isAway = (name) => quorum?.members.some((member) => member.name === name && member.state === 'away');
   return [

@@ -29,7 +29,7 @@ public interface FitnessLink {
   /**
    * A voter's reply to a probe or a vote request.
    *
-   * @param report empty if the voter runs a release before 0.5.0, or has all checks off
+   * @param report empty if the voter has all checks off
    * @param healthy whether it follows the log, and its inode store has no compaction backlog
    * @param sentNanos when the request was sent, so the report is not older than this
    */

@@ -118,7 +118,6 @@ public final class CallerResolver {
     return mapping.lookup(named ? requested.getUser() : proof.user());
   }
 
-  /** Masters of earlier releases forward calls without an origin. */
   private boolean mayNameAnyUser(Principal.Proof proof) {
     return proof == null
         || proof.kind() == Principal.Kind.MASTER

@@ -12,9 +12,7 @@ import java.util.function.Supplier;
  * until `quorum add` names it, and writes an audit line each time. Thread-safe.
  */
 final class DeniedPause {
-  /**
-   * A leader of an older release does not announce its invitation, so the maximum delays a join.
-   */
+  /** The maximum delays a join only if the leader's invitation does not arrive. */
   private static final Backoff PAUSES = Backoff.of(Duration.ofSeconds(2), Duration.ofMinutes(1));
 
   private final LongSupplier nanoTime;

@@ -22,7 +22,7 @@ final class Standing {
       new EnumMap<>(FitnessCheck.class);
 
   /**
-   * @param measured false for a master that sends no reports, such as one of an earlier release
+   * @param measured false for a master that sends no reports, because all its checks are off
    * @param canLead whether it follows the log, and has no problem that would stop it completely
    * @param electors see {@link #electors}
    */

@@ -8,7 +8,6 @@ import io.cadastre.core.api.proto.FollowerCheck;
 import io.cadastre.core.api.proto.MountCheck;
 import io.cadastre.core.api.proto.MountCheck.Status;
 import io.cadastre.core.api.proto.MountCheckReport;
-import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.journal.raft.Membership;
 import io.cadastre.server.transaction.MetadataExceptions;
@@ -102,25 +101,18 @@ public final class FollowerChecks {
               if (response.hasError()) {
                 throw ErrorInfos.toException(response.getError());
               }
-              if (response.getMountCheck().getMastersCount() == 0) {
-                throw new MetadataException(ErrorCode.UNSUPPORTED, "It has answered as a leader");
-              }
               return response.getMountCheck().getChecksList();
             })
         .exceptionally(failure -> List.of(notChecked(name, MetadataExceptions.unwrap(failure))));
   }
 
   private static MountCheck notChecked(String name, MetadataException error) {
-    boolean old = error.code() == ErrorCode.NOT_LEADER || error.code() == ErrorCode.UNSUPPORTED;
     return MountCheck.newBuilder()
         .setName("checks")
         .setMaster(name)
         .setStatus(Status.SKIPPED)
-        .setDetail(
-            name
-                + " was not checked: "
-                + (old ? "it runs a release before 0.5.0" : error.getMessage()))
-        .setRemedy(old ? "Upgrade it, and check again" : "See `cadastre health`, and check again")
+        .setDetail(name + " was not checked: " + error.getMessage())
+        .setRemedy("See `cadastre health`, and check again")
         .build();
   }
 

@@ -74,9 +74,7 @@ public final class ClusterLinks implements ClusterCalls, AutoCloseable {
       case DEADLINE_EXCEEDED ->
           new MetadataException(ErrorCode.UNAVAILABLE, "it did not respond in time");
       case UNIMPLEMENTED ->
-          new MetadataException(
-              ErrorCode.UNAVAILABLE,
-              "the server there is not a Cadastre master, or runs an earlier release");
+          new MetadataException(ErrorCode.UNAVAILABLE, "the server there is not a Cadastre master");
       case UNAVAILABLE, INTERNAL, UNKNOWN -> {
         MetadataException told = StatusMapper.fromStatus(failure);
         yield AddressTrouble.of(told, dialer.encrypted())

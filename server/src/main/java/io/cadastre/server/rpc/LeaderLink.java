@@ -258,7 +258,7 @@ public final class LeaderLink implements ReadIndexClient, LeaderCalls, AutoClose
           .compare(request, answer);
       return answer.exceptionally(
           failure -> {
-            throw broken(failure);
+            throw unreachable(raftId, failure);
           });
     }
 
@@ -273,7 +273,7 @@ public final class LeaderLink implements ReadIndexClient, LeaderCalls, AutoClose
           failure -> {
             throw new MetadataException(
                 ErrorCode.OUTCOME_UNKNOWN,
-                "No response was received: " + broken(failure).getMessage());
+                "No response was received: " + unreachable(raftId, failure).getMessage());
           });
     }
 
@@ -315,20 +315,13 @@ public final class LeaderLink implements ReadIndexClient, LeaderCalls, AutoClose
     @Override
     public void onError(Throwable failure) {
       forget(this);
-      close(broken(failure).getMessage());
+      close(unreachable(raftId, failure).getMessage());
     }
 
     @Override
     public void onCompleted() {
       forget(this);
       close("the leader closed the connection");
-    }
-
-    private MetadataException broken(Throwable failure) {
-      return Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED
-          ? unavailable(
-              "the leader, " + raftId + ", runs a release that does not support follower reads")
-          : unreachable(raftId, failure);
     }
 
     void close(String why) {

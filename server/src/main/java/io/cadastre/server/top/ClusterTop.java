@@ -170,11 +170,9 @@ public final class ClusterTop {
   }
 
   private static String problem(MetadataException error) {
-    return switch (error.code()) {
-      case UNSUPPORTED -> "is too old to report its calls; upgrade it";
-      case DEADLINE_EXCEEDED -> "did not answer in time";
-      default -> "did not answer: " + error.getMessage();
-    };
+    return error.code() == ErrorCode.DEADLINE_EXCEEDED
+        ? "did not answer in time"
+        : "did not answer: " + error.getMessage();
   }
 
   /** Cancels a call, and writes an audit line. */

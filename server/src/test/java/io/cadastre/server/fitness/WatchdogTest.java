@@ -309,7 +309,7 @@ class WatchdogTest {
   }
 
   @Test
-  void aVoterOfAnEarlierReleaseTakesOverOnlyFromALeaderThatCannotWrite() {
+  void aVoterWithoutReportsTakesOverOnlyFromALeaderThatCannotWrite() {
     SimulatedVoters cluster = busy(3, 1);
     cluster.voters.subList(1, 3).forEach(voter -> voter.sendsReports = false);
     cluster.leader.behavior.put(STORE, FAILS);

@@ -23,10 +23,7 @@ import io.cadastre.ufs.testing.Gate;
 import io.cadastre.ufs.testing.MemoryStore;
 import io.cadastre.ufs.testing.StoreOperation;
 import io.grpc.ManagedChannel;
-import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -261,32 +258,17 @@ class ClusterTopTest {
 
   @Test
   @Order(Integer.MAX_VALUE)
-  void aReportNeedsNoLeaderAndNamesMastersThatAreDownOrTooOld() throws Exception {
-    int down = (follower + 1) % MasterCluster.SIZE;
-    int old = (follower + 2) % MasterCluster.SIZE;
-    cluster.kill(down);
-    cluster.kill(old);
-    int port = Integer.parseInt(cluster.address(old).replaceFirst(".*:", ""));
-    // An earlier release has no top service.
-    Server earlier =
-        await()
-            .ignoreExceptions()
-            .until(
-                () ->
-                    NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", port))
-                        .build()
-                        .start(),
-                server -> true);
-    try {
-      await()
-          .untilAsserted(
-              () ->
-                  assertThat(shell.run("top").out())
-                      .contains(
-                          MasterCluster.name(down) + " did not answer",
-                          MasterCluster.name(old) + " is too old"));
-    } finally {
-      earlier.shutdownNow();
-    }
+  void aReportNeedsNoLeaderAndNamesMastersThatAreDown() {
+    int one = (follower + 1) % MasterCluster.SIZE;
+    int other = (follower + 2) % MasterCluster.SIZE;
+    cluster.kill(one);
+    cluster.kill(other);
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(shell.run("top").out())
+                    .contains(
+                        MasterCluster.name(one) + " did not answer",
+                        MasterCluster.name(other) + " did not answer"));
   }
 }

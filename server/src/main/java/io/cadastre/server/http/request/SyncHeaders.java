@@ -4,10 +4,7 @@ import io.cadastre.core.api.proto.BalanceEffect;
 import io.cadastre.core.api.proto.SyncOptions;
 import java.util.Map;
 
-/**
- * A client's sync settings, which apply to reads and changes alike. They are headers because
- * masters of earlier releases ignore an unknown header but refuse an unknown field.
- */
+/** A client's sync settings, which apply to reads and changes alike. */
 final class SyncHeaders {
   static final String INTERVAL = "Cadastre-Sync-Interval";
   static final String TABLES = "Cadastre-Sync-Tables";

@@ -46,7 +46,7 @@ final class ClusterSchemas {
           .optional(
               "commit",
               STRING,
-              "The commit that it was built from. Absent if the member did not respond, or runs 0.1.0.");
+              "The commit that it was built from. Absent if the member did not respond.");
 
   static final Schema QUORUM =
       Schema.object("Quorum", "The members of the cluster.")
@@ -78,7 +78,7 @@ final class ClusterSchemas {
   private static final Schema WARNING =
       Schema.object("Warning", "A condition that needs an operator's attention.")
           .has("masters", STRING.array(), "The masters that report it.")
-          .optional("code", STRING, "Its code, as in `/health`. Older releases send none.")
+          .optional("code", STRING, "Its code, as in `/health`.")
           .has("text", STRING, "The cause, and what to do.");
 
   static final Schema WARNINGS =

@@ -25,12 +25,10 @@ import java.util.stream.Stream;
  * line gives the number of entries; a response without it was truncated.
  */
 final class ListResource implements Route.Resource {
-  /** Selects fields like the parameter, which masters of earlier releases refuse. */
+  /** Selects fields like the parameter, but ignores unknown names. */
   static final String FIELDS_HEADER = "Cadastre-Fields";
 
-  /**
-   * Like the parameter {@code prefix}, but percent-encoded. Masters of earlier releases ignore it.
-   */
+  /** Like the parameter {@code prefix}, but percent-encoded. */
   private static final String PREFIX_HEADER = "Cadastre-Prefix";
 
   private static final Pattern NOT_ACCEPTABLE = Pattern.compile("\\s*[qQ]=0(\\.0*)?\\s*");

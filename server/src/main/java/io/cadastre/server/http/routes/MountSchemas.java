@@ -96,10 +96,7 @@ final class MountSchemas {
           .has("path", STRING, "The mount point.")
           .has("storeUri", STRING, "The URI of the store.")
           .has("storeType", STRING, "The scheme of the store's URI.")
-          .optional(
-              "storeKind",
-              STRING,
-              "`object-store` or `file-system`. Masters before 0.4.0 send none.")
+          .optional("storeKind", STRING, "`object-store` or `file-system`.")
           .has("writable", BOOLEAN, "Whether operations may change the store.")
           .has("shared", BOOLEAN, "Whether the store path may overlap another mount's.")
           .has("options", STRING_MAP, "The mount options. Secrets are masked.")
@@ -179,10 +176,7 @@ final class MountSchemas {
               "checks",
               Type.of(CHECK).array(),
               "The leader's checks in order, and then the other masters' warnings and failures that differ.")
-          .has(
-              "masters",
-              Type.of(CHECKED_MASTER).array(),
-              "Every master, the leader first. Empty if the leader runs a release before 0.5.0.");
+          .has("masters", Type.of(CHECKED_MASTER).array(), "Every master, the leader first.");
 
   static final Schema ACCESS_POLICY =
       Schema.object("MountAccessPolicy", "The response with `policyOnly`.")

@@ -65,7 +65,6 @@ final class EpochProbes implements AutoCloseable {
                       .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                       .announce(AnnounceRequest.newBuilder().setAddress(own.toString()).build()));
     } catch (StatusRuntimeException e) {
-      // Earlier releases lack the method.
       LOG.debug("{} did not accept the announcement", address, e);
     }
   }

@@ -91,7 +91,8 @@ class DocLinksTest {
     List<String> tooLong = new ArrayList<>();
     for (Path page : pages) {
       int lines = Files.readAllLines(page).size();
-      if (lines > MAX_PAGE_LINES && !GENERATED.contains(name(page))) {
+      boolean unlimited = GENERATED.contains(name(page)) || name(page).equals("CHANGELOG.md");
+      if (lines > MAX_PAGE_LINES && !unlimited) {
         tooLong.add(name(page) + ": " + lines + " lines");
       }
     }

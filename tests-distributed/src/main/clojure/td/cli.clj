@@ -25,7 +25,7 @@
   "scripts/jepsen run [OPTIONS]            one workload under faults
 scripts/jepsen proof NAME [--small]     leader-kills, power-cut, leader-pauses, linearizable-reads, members, rolling-restart,
                                         feed, late-delivery or outside-writer with --runs N and --seconds N, or upgrade
-                                        with --release DIR, the installation of an earlier release
+                                        or migration with --release DIR, the installation of an earlier release
 scripts/jepsen --own-network proof partial-failures     see `scripts/check --help partial-failures`
 
   --workload W     mixed, register, set, http, or anywhere: reads at random masters, with --concurrency 40 (mixed)
@@ -98,7 +98,8 @@ Exit codes: 0 as it must be, 1 not so, 2 usage, 77 skipped for want of what the 
 
 (def ^:private proofs (assoc proof/proofs "linearizable-reads" reads/linearizable-reads "members" members/members
                               "rolling-restart" rolling-restart/rolling-restart
-                              "upgrade" rolling-restart/upgrade "late-delivery" late-delivery/late-delivery
+                              "upgrade" rolling-restart/upgrade "migration" rolling-restart/migration
+                              "late-delivery" late-delivery/late-delivery
                               "outside-writer" outside-writer/outside-writer "feed" feed/feed
                               "partial-failures" partial-failures/partial-failures))
 

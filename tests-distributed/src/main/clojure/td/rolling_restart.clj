@@ -1,5 +1,5 @@
 (ns td.rolling-restart
-  "The proofs that nobody who calls notices a rolling restart or an upgrade."
+  "The proofs that nobody who calls notices a rolling restart or an upgrade, and that a migration loses nothing."
   (:require [clojure.java.io :as io]
             [clojure.string :as str]
             [td.checker :as checker]
@@ -35,13 +35,13 @@
 
 (defn- planned
   "A test of this many rolling restarts, under 16 writers."
-  [options name {:keys [rolls rate pause-s then checkers] :or {rate 400 pause-s 2}}]
+  [options name {:keys [rolls rate then checkers] :or {rate 400}}]
   (proof/test-map options name (workload/mixed)
                   {:concurrency 16
                    :rate rate
                    :java-options cluster/restarted-java-options
                    :faults (concat (proof/load-for 10)
-                                   (mapcat (fn [f] [(proof/fault f) (proof/load-for pause-s)])
+                                   (mapcat (fn [f] [(proof/fault f) (proof/load-for 2)])
                                            (concat (repeat rolls :roll) then))
                                    [proof/stop-load])
                    :checkers (assoc checkers
@@ -80,11 +80,6 @@
   (cluster/await-true "the release's format level" cluster/hang-s #(pos? (format-level test)))
   (format-level test))
 
-(def ^:private raise-s
-  "The leader checks every 10 s whether it can raise the format level up to 13. The load continues for longer, so that it also
-  runs while the existing entries are counted."
-  12)
-
 (defn- compare-totals
   "Compares the count of every directory with a recursive listing. The namespace must be at rest."
   [{:keys [^MetadataClient admin]}]
@@ -106,26 +101,49 @@
 
 (defn- await-upgrade [test]
   (cluster/await-true "this checkout's format level" cluster/hang-s #(= FormatVersion/LEVEL (format-level test)))
-  (cluster/await-true "complete directory totals" cluster/hang-s #(= "complete" (reported test "directory totals")))
   (cluster/await-level (:admin test) (cluster/started (:cluster test)) cluster/hang-s)
   {:totals (compare-totals test)})
 
-(defn upgrade
-  "The release may have a lower format level than this checkout, or the same."
-  [{:keys [release] :as options}]
+(defn- from-release
+  "Runs a test whose masters begin on the release, and end with this checkout's format level and correct totals."
+  [{:keys [release]} run test]
   (assert release "--release DIR is needed; `scripts/check upgrade` builds the releases")
   (let [first-level (promise)
-        plan {:rolls 1
-              :rate proof/gentle-rate
-              :pause-s raise-s
-              :then [:finalize]
-              :checkers {:totals (fn [test _] (:totals test {:valid? :unknown}))}}
-        result (proven "A cluster of an earlier release rolls to this one under 16 writers"
-                       (-> (planned options (str "upgrade-" (.getName (io/file release))) plan)
-                           (assoc-in [:cluster :first-class-path] (str (.getAbsolutePath (io/file release)) "/lib/*"))
-                           (assoc :before #(deliver first-level (first-format-level %))
-                                  :after await-upgrade)))
+        result (run (-> test
+                        (assoc-in [:cluster :first-class-path] (str (.getAbsolutePath (io/file release)) "/lib/*"))
+                        (assoc :before #(deliver first-level (first-format-level %))
+                               :after await-upgrade)))
         totals (get-in result [:results :totals])]
     (update result :lines concat
             (proof/rows "format level of the release; of this checkout" (str @first-level "; " FormatVersion/LEVEL)
                         "directories; those whose totals differ from a listing" (str (:directories totals) "; " (:wrong totals))))))
+
+(def ^:private totals-checker {:totals (fn [test _] (:totals test {:valid? :unknown}))})
+
+(defn- test-name [prefix {:keys [release]}] (str prefix (some-> release io/file .getName)))
+
+(defn upgrade
+  "The last release may have a lower format level than this checkout, or the same."
+  [options]
+  (from-release options
+                (partial proven "A cluster of the last release rolls to this one under 16 writers")
+                (planned options (test-name "upgrade-" options)
+                         {:rolls 1 :rate proof/gentle-rate :then [:finalize] :checkers totals-checker})))
+
+(defn migration [options]
+  (from-release options
+                (fn [test]
+                  (let [results (core/run-test! (proof/replicas-too test))]
+                    {:verdict (proof/verdict results)
+                     :results results
+                     :lines (cons "A cluster of an older release is killed under 16 writers, and starts on this one"
+                                  (proof/kept-rows results))}))
+                (proof/test-map options (test-name "migration-" options) (workload/mixed)
+                                {:concurrency 16
+                                 :rate proof/gentle-rate
+                                 :java-options cluster/restarted-java-options
+                                 :faults (concat (proof/load-for 10)
+                                                 (map proof/fault [:kill-all :restart :finalize])
+                                                 (proof/load-for 5)
+                                                 [proof/stop-load])
+                                 :checkers (assoc totals-checker :faults (checker/faults-happened {:kill-all 1 :restart 1}))})))

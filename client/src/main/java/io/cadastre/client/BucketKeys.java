@@ -113,8 +113,8 @@ public final class BucketKeys {
    * ends, every read of those keys checks the store. The master sends a request to the store only
    * if the caller's rights depend on the owner of an entry that is not loaded.
    *
-   * <p>Fails as a whole if the caller may not write one of the keys, if the mount or the cluster is
-   * read-only, or with UNSUPPORTED below format level 9.
+   * <p>Fails as a whole if the caller may not write one of the keys, or if the mount or the cluster
+   * is read-only.
    */
   public CompletableFuture<KeyLease> beginWrite(Collection<String> keys) {
     return begin(write(keys));

@@ -285,7 +285,7 @@ public final class MetadataClient implements AutoCloseable {
 
   /**
    * Deletes up to 1,000 complete files of one bucket's mount with a few requests. If {@link
-   * #delete} would refuse one of them, none is deleted. It needs format level 13.
+   * #delete} would refuse one of them, none is deleted.
    */
   public Answer<Done> deleteFiles(List<String> paths) {
     return call(Operation.deleteFiles(paths));

@@ -14,6 +14,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.cadastre.core.api.GuardedChannel;
+import io.cadastre.journal.apply.AppliedView;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -32,7 +33,7 @@ class ImportRulesTest {
           List.of("top"),
           List.of("call"),
           List.of("activity"),
-          List.of("backup", "fitness"),
+          List.of("backup", "fitness", "upgrade"),
           List.of("quorum"),
           List.of("namespace", "crosscluster"),
           List.of("replica", "balance"),
@@ -304,6 +305,16 @@ class ImportRulesTest {
               "io.cadastre.server.backup..",
               "io.cadastre.server.quorum.."),
           "io.grpc..");
+
+  /** All other code sees only migrated states. */
+  @ArchTest
+  static final ArchRule ONLY_THE_MIGRATION_ASKS_FOR_TOTALS =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages(
+              "io.cadastre.journal.apply..", "io.cadastre.server.upgrade..", "..testing..")
+          .should()
+          .callMethod(AppliedView.class, "hasTotals");
 
   @ArchTest
   static final ArchRule JNA =

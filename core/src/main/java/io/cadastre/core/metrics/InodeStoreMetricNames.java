@@ -85,8 +85,8 @@ public interface InodeStoreMetricNames {
           .gauge("cadastre.totals.complete")
           .unit("0 or 1")
           .advice(
-              "While it is 0, `du` and `count` walk the tree. After an upgrade, check the format"
-                  + " level and the progress of the count in `cadastre report`.")
+              "While it is 0, the master serves no calls. After an upgrade or a restore, its state"
+                  + " in `cadastre report` shows the migration.")
           .help("1 if every directory has its totals, otherwise 0.");
   MetricName TOTALS_COUNTED =
       INODE_STORE

@@ -2,7 +2,6 @@ package io.cadastre.journal.apply;
 
 import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.mount.PolicyTable;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
@@ -244,7 +243,7 @@ public final class AppliedView implements RowReader, AutoCloseable {
    * format level 5, and has counted all older rows.
    */
   public boolean hasTotals() {
-    return formatLevel >= FormatVersion.TOTALS && uncounted.isEmpty();
+    return formatLevel >= OldLevels.TOTALS && uncounted.isEmpty();
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.cadastre.journal.apply;
 
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.StoreChanged;
 import io.cadastre.journal.record.proto.TrimChanges;
 import io.cadastre.journal.store.Family;
@@ -50,7 +49,7 @@ final class ChangeLog {
   }
 
   private void check(boolean condition, String what) {
-    if (!condition || state.formatLevel < FormatVersion.STORE_CHANGES) {
+    if (!condition || state.formatLevel < OldLevels.STORE_CHANGES) {
       throw new ApplyException(condition ? "A record requires a later format level" : what);
     }
   }

@@ -1,6 +1,5 @@
 package io.cadastre.journal.apply;
 
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowReader;
@@ -109,13 +108,13 @@ final class ClusterState {
       put(batch, StateKeys.CHANGE_COUNT, KeyLayout.id(changeCount));
       put(batch, StateKeys.CHANGES_FROM, KeyLayout.id(changesFrom));
     }
-    if (formatLevel >= FormatVersion.WRITE_LEASES) {
+    if (formatLevel >= OldLevels.WRITE_LEASES) {
       put(batch, StateKeys.LEASE_COUNT, KeyLayout.id(leaseCount));
     }
-    if (formatLevel >= FormatVersion.SKIPPED_ENTRIES) {
+    if (formatLevel >= OldLevels.SKIPPED_ENTRIES) {
       put(batch, StateKeys.SKIPPED_ROWS, KeyLayout.id(skippedRows));
     }
-    if (formatLevel >= FormatVersion.HIDDEN_ENTRIES) {
+    if (formatLevel >= OldLevels.HIDDEN_ENTRIES) {
       put(batch, StateKeys.HIDDEN_ROWS, KeyLayout.id(hiddenRows));
     }
     if (evidenceFrom > 0) {

@@ -1,7 +1,6 @@
 package io.cadastre.journal.apply;
 
 import io.cadastre.core.inode.InodeRow;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.store.DirectoryRow;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
@@ -132,7 +131,7 @@ final class DirectoryTotals implements TreeObserver {
   }
 
   private boolean isActive() {
-    return state.formatLevel >= FormatVersion.TOTALS;
+    return state.formatLevel >= OldLevels.TOTALS;
   }
 
   private boolean isIncluded(byte[] key) {

@@ -3,7 +3,6 @@ package io.cadastre.journal.apply;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.JournalRecord.KindCase;
 import io.cadastre.journal.record.proto.PutEventSource;
@@ -32,7 +31,7 @@ public final class EventRows extends ReplicatedTable<EventRows.Mounts> {
 
   private EventRows() {
     super(
-        FormatVersion.STORE_EVENTS,
+        OldLevels.STORE_EVENTS,
         Set.of(KindCase.PUT_EVENT_SOURCE, KindCase.REMOVE_EVENT_SOURCE),
         Family.EVENTS,
         PutEventSource.parser());

@@ -1,7 +1,6 @@
 package io.cadastre.journal.apply;
 
 import io.cadastre.core.path.NamespacePath;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.FeedChangeRow;
 import io.cadastre.journal.record.proto.FeedOffset;
 import io.cadastre.journal.record.proto.FeedRow;
@@ -163,7 +162,7 @@ final class FeedLog {
   }
 
   private Optional<Feed> find(long id) {
-    require(state.formatLevel >= FormatVersion.FEEDS, "A record of a feed is too new");
+    require(state.formatLevel >= OldLevels.FEEDS, "A record of a feed is too new");
     return feeds.stream().filter(feed -> feed.id == id).findFirst();
   }
 

@@ -5,7 +5,6 @@ import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.mount.MountTable;
 import io.cadastre.journal.apply.FeedDirectories.Directory;
 import io.cadastre.journal.apply.FeedDirectories.Entry;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.FeedChangeRow;
 import io.cadastre.journal.record.proto.FeedChangeRow.Access;
 import io.cadastre.journal.record.proto.FeedChangeRow.Kind;
@@ -103,7 +102,7 @@ final class FeedObserver implements TreeObserver {
   }
 
   private FeedChangeRow.Builder withOld(FeedChangeRow.Builder change, byte[] oldRow) {
-    return state.formatLevel < FormatVersion.CONTENT_VERSIONS || InodeRow.isDirectory(oldRow)
+    return state.formatLevel < OldLevels.CONTENT_VERSIONS || InodeRow.isDirectory(oldRow)
         ? change
         : change
             .setOldInode(FeedRows.summary(InodeRow.body(oldRow)).toByteString())

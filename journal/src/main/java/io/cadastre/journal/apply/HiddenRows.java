@@ -7,7 +7,6 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.PutHidden;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
@@ -134,7 +133,7 @@ public final class HiddenRows implements TreeObserver {
   }
 
   void put(PutHidden entry) {
-    if (state.formatLevel < FormatVersion.HIDDEN_ENTRIES) {
+    if (state.formatLevel < OldLevels.HIDDEN_ENTRIES) {
       throw new ApplyException("PutHidden is too new", state.stateIndex());
     }
     byte[] key = KeyLayout.child(entry.getParentId(), entry.getName().toByteArray());

@@ -6,7 +6,6 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountTable;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.DirectoryKeys;
 import io.cadastre.journal.record.proto.KeyMark;
 import io.cadastre.journal.record.proto.OpenIntent;
@@ -103,7 +102,7 @@ public final class KeyRows {
   }
 
   private boolean isActive() {
-    return state.formatLevel >= FormatVersion.KEYS;
+    return state.formatLevel >= OldLevels.KEYS;
   }
 
   private OptionalLong directory(long parentId, byte[] name) {

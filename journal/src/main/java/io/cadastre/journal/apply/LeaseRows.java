@@ -4,7 +4,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.PutKeyLease;
 import io.cadastre.journal.record.proto.RemoveKeyLease;
 import io.cadastre.journal.record.proto.WriteLease;
@@ -47,7 +46,7 @@ public final class LeaseRows {
 
   static void apply(StoreBatch batch, ClusterState state, WriteLease lease) {
     if (state.formatLevel
-        < (lease.getUser().isEmpty() ? FormatVersion.WRITE_LEASES : FormatVersion.LEASE_WRITERS)) {
+        < (lease.getUser().isEmpty() ? OldLevels.WRITE_LEASES : OldLevels.LEASE_WRITERS)) {
       throw new ApplyException("WriteLease is too new", state.stateIndex());
     }
     update(
@@ -89,7 +88,7 @@ public final class LeaseRows {
   }
 
   private static Optional<PutKeyLease> stored(StoreBatch batch, ClusterState state, long id) {
-    if (state.formatLevel < FormatVersion.KEYS) {
+    if (state.formatLevel < OldLevels.KEYS) {
       throw new ApplyException("A key lease is too new", state.stateIndex());
     }
     return Optional.ofNullable(batch.get(Family.KEY_LEASES, KeyLayout.id(id)))

@@ -3,7 +3,6 @@ package io.cadastre.journal.apply;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountTable;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.BeginLife;
 import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.record.proto.PutTask;
@@ -53,7 +52,7 @@ final class NewLife {
     state.recoveryEpoch = life.getEpoch();
     state.nextInodeId = Math.max(state.nextInodeId, life.getNextInodeId());
     // A release that does not know inactive mounts would access their stores.
-    state.formatLevel = Math.max(state.formatLevel, FormatVersion.INACTIVE_MOUNTS);
+    state.formatLevel = Math.max(state.formatLevel, OldLevels.INACTIVE_MOUNTS);
     batch.deleteRange(Family.INTENTS, FIRST, END);
     batch.delete(Family.STATE, StateKeys.VERDICT);
     state.timeRepairs = state.timeRepairs.cancel(batch);

@@ -1,7 +1,6 @@
 package io.cadastre.journal.apply;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.Peer;
 import io.cadastre.journal.record.proto.PutPeer;
 import io.cadastre.journal.record.proto.PutPosition;
@@ -64,7 +63,7 @@ final class PeerRows {
   }
 
   private void check(String clusterId) {
-    if (clusterId.isEmpty() || state.formatLevel < FormatVersion.PEERS) {
+    if (clusterId.isEmpty() || state.formatLevel < OldLevels.PEERS) {
       throw new ApplyException(
           clusterId.isEmpty() ? "A peer without an id" : "A record requires a later format level");
     }

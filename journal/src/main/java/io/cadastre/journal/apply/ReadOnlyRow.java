@@ -3,7 +3,6 @@ package io.cadastre.journal.apply;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.JournalRecord.KindCase;
 import io.cadastre.journal.record.proto.ReadOnlySwitch;
@@ -22,7 +21,7 @@ public final class ReadOnlyRow extends ReplicatedTable<ReadOnlySwitch> {
 
   private ReadOnlyRow() {
     super(
-        FormatVersion.READ_ONLY_SWITCH,
+        OldLevels.READ_ONLY_SWITCH,
         Set.of(KindCase.READ_ONLY_SWITCH),
         Family.STATE,
         ReadOnlySwitch.parser());

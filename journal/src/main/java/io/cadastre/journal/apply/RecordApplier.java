@@ -188,7 +188,7 @@ final class RecordApplier {
       case PUT_SKIPPED -> skipped.put(record.getPutSkipped());
       case PUT_HIDDEN -> hidden.put(record.getPutHidden());
       case SET_TIME_BACK -> {
-        require(state.formatLevel >= FormatVersion.TIME_REPAIRS, "SetTimeBack is too new");
+        require(state.formatLevel >= OldLevels.TIME_REPAIRS, "SetTimeBack is too new");
         state.timeRepairs =
             state.timeRepairs.request(record.getSetTimeBack(), state.appliedTerm, batch);
       }
@@ -225,10 +225,10 @@ final class RecordApplier {
 
   private void storeChanged(StoreChanged change) {
     require(
-        change.getFileValue() == 0 || state.formatLevel >= FormatVersion.FILE_EVENTS,
+        change.getFileValue() == 0 || state.formatLevel >= OldLevels.FILE_EVENTS,
         "StoreChanged with a file is too new");
     require(
-        !change.getEntries() || state.formatLevel >= FormatVersion.DIRECTORY_CHANGES,
+        !change.getEntries() || state.formatLevel >= OldLevels.DIRECTORY_CHANGES,
         "StoreChanged with entries is too new");
     placeMarks.changed(change, mounts);
     if (!change.getTold()) {
@@ -238,20 +238,20 @@ final class RecordApplier {
   }
 
   private void countRows(CountRows limits) {
-    require(state.formatLevel >= FormatVersion.TOTALS, "CountRows is too new");
+    require(state.formatLevel >= OldLevels.TOTALS, "CountRows is too new");
     // The count reads the times and change indexes of directories.
     tree.settleAll();
     new RowCount(batch, state, totals, limits).apply();
   }
 
   private void upgrade(int level) {
-    if (state.formatLevel < FormatVersion.TOTALS && level >= FormatVersion.TOTALS) {
+    if (state.formatLevel < OldLevels.TOTALS && level >= OldLevels.TOTALS) {
       RowCount.begin(batch, state);
     }
-    if (state.formatLevel < FormatVersion.SYNC_EVIDENCE && level >= FormatVersion.SYNC_EVIDENCE) {
+    if (state.formatLevel < OldLevels.SYNC_EVIDENCE && level >= OldLevels.SYNC_EVIDENCE) {
       state.evidenceFrom = stateIndex;
     }
-    if (state.formatLevel < FormatVersion.ACLS && level >= FormatVersion.ACLS) {
+    if (state.formatLevel < OldLevels.ACLS && level >= OldLevels.ACLS) {
       state.aclsFrom = stateIndex;
       state.firstAclInodeId = state.nextInodeId;
     }
@@ -261,7 +261,7 @@ final class RecordApplier {
   private void raiseFormat(int level) {
     require(level <= FormatVersion.LEVEL, "the cluster's format level is too new for this release");
     state.formatLevel = Math.max(state.formatLevel, level);
-    if (state.changesFrom == 0 && level >= FormatVersion.STORE_CHANGES) {
+    if (state.changesFrom == 0 && level >= OldLevels.STORE_CHANGES) {
       state.changesFrom = state.stateIndex();
     }
   }

@@ -4,7 +4,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeRow;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.PutSkipped;
 import io.cadastre.journal.record.proto.SkippedRow;
 import io.cadastre.journal.store.DirectoryRow;
@@ -63,7 +62,7 @@ public final class SkippedRows implements TreeObserver {
   }
 
   void put(PutSkipped listing) {
-    if (state.formatLevel < FormatVersion.SKIPPED_ENTRIES) {
+    if (state.formatLevel < OldLevels.SKIPPED_ENTRIES) {
       throw new ApplyException("PutSkipped is too new", state.stateIndex());
     }
     long id = listing.getDirectoryId();

@@ -1,7 +1,6 @@
 package io.cadastre.journal.apply;
 
 import io.cadastre.core.inode.InodeRow;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.journal.record.proto.StoreChanged;
 import io.cadastre.journal.store.DirectoryRow;
@@ -46,7 +45,7 @@ final class SyncMarks {
 
   void apply(PutSyncMark mark) {
     if (state.formatLevel < requiredLevel(mark.getDepth())
-        || (mark.getCompleteIndex() > 0 && state.formatLevel < FormatVersion.SYNC_EVIDENCE)) {
+        || (mark.getCompleteIndex() > 0 && state.formatLevel < OldLevels.SYNC_EVIDENCE)) {
       throw new ApplyException(
           "An invalidation requires a later format level than the cluster has");
     }
@@ -76,10 +75,10 @@ final class SyncMarks {
 
   private static int requiredLevel(PutSyncMark.Depth depth) {
     return switch (depth) {
-      case ENTRY, SUBTREE -> FormatVersion.ENTRY_INVALIDATIONS;
-      case PATH, INHERIT -> FormatVersion.NAME_INVALIDATIONS;
-      case ARRIVED, OUTDATED_LISTING, OUTDATED_SUBTREE, LEAVING -> FormatVersion.SYNC_EVIDENCE;
-      case KEYS -> FormatVersion.KEYS;
+      case ENTRY, SUBTREE -> OldLevels.ENTRY_INVALIDATIONS;
+      case PATH, INHERIT -> OldLevels.NAME_INVALIDATIONS;
+      case ARRIVED, OUTDATED_LISTING, OUTDATED_SUBTREE, LEAVING -> OldLevels.SYNC_EVIDENCE;
+      case KEYS -> OldLevels.KEYS;
       default -> 0;
     };
   }

@@ -5,7 +5,6 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.token.KnownToken;
 import io.cadastre.core.token.TokenTable;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.JournalRecord.KindCase;
 import io.cadastre.journal.record.proto.PutToken;
@@ -29,7 +28,7 @@ public final class TokenRows extends ReplicatedTable<TokenTable> {
 
   private TokenRows() {
     super(
-        FormatVersion.TOKENS,
+        OldLevels.TOKENS,
         Set.of(KindCase.PUT_TOKEN, KindCase.REMOVE_TOKEN),
         Family.TOKENS,
         PutToken.parser());

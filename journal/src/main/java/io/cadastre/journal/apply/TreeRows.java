@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.path.NamespacePath;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.CreateInode;
 import io.cadastre.journal.record.proto.CreateInodes;
 import io.cadastre.journal.record.proto.DeleteInode;
@@ -119,7 +118,7 @@ final class TreeRows {
    * not fill it with the old entries.
    */
   private long inheritedRemoval(long parentId) {
-    if (state.formatLevel < FormatVersion.INHERITED_REMOVALS) {
+    if (state.formatLevel < OldLevels.INHERITED_REMOVALS) {
       return 0;
     }
     DirectoryDelta pending = deltas.get(parentId);

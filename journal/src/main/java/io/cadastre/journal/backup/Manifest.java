@@ -2,7 +2,7 @@ package io.cadastre.journal.backup;
 
 import io.cadastre.core.json.Json;
 import io.cadastre.core.json.JsonReader;
-import io.cadastre.journal.record.FormatVersion;
+import io.cadastre.journal.apply.OldLevels;
 import io.cadastre.journal.snapshot.StateHash;
 import io.cadastre.journal.store.Family;
 import java.time.Instant;
@@ -128,7 +128,7 @@ public record Manifest(
    * older one may lead, and must be able to read, prune and restore every backup.
    */
   static int formatAt(long formatLevel) {
-    return formatLevel >= FormatVersion.BACKUP_FORMAT_2 ? 2 : 1;
+    return formatLevel >= OldLevels.BACKUP_FORMAT_2 ? 2 : 1;
   }
 
   /** A name that shows the date and the state index. */

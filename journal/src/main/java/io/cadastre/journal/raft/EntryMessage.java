@@ -14,11 +14,8 @@ final class EntryMessage implements Message {
   private final ByteString content;
   private final PendingEntry pending;
 
-  /**
-   * @param formatLevel the cluster's
-   */
-  EntryMessage(PendingEntry pending, long formatLevel) {
-    this.content = UnsafeByteOperations.unsafeWrap(EntryCodec.encode(pending.entry(), formatLevel));
+  EntryMessage(PendingEntry pending) {
+    this.content = UnsafeByteOperations.unsafeWrap(EntryCodec.encode(pending.entry()));
     this.pending = pending;
   }
 

@@ -5,7 +5,6 @@ import io.cadastre.journal.apply.ApplyMetrics;
 import io.cadastre.journal.apply.PendingEntry;
 import io.cadastre.journal.raft.storage.VoteFile;
 import io.cadastre.journal.record.EntryCodec;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.JournalEntry;
 import io.cadastre.journal.store.RocksInodeStore;
 import io.cadastre.journal.store.StoreException;
@@ -231,10 +230,8 @@ final class MetadataStateMachine extends BaseStateMachine {
     Membership current = members.get();
     Collection<RaftProtos.CommitInfoProto> reported = division().getCommitInfos();
     long everybody = PurgeLimit.of(current, applied, reported);
-    return engine.formatLevel() < FormatVersion.CHECKPOINTS
-        ? everybody
-        : PurgeLimit.within(
-            everybody, applied, hold.startIndex(), hold.neededIndex(applied, reported));
+    return PurgeLimit.within(
+        everybody, applied, hold.startIndex(), hold.neededIndex(applied, reported));
   }
 
   @Override

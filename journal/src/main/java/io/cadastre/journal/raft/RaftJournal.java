@@ -9,7 +9,6 @@ import io.cadastre.journal.apply.TermFence;
 import io.cadastre.journal.raft.storage.LogCheck;
 import io.cadastre.journal.raft.storage.StoreCheck;
 import io.cadastre.journal.raft.storage.StoredMembers;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.ArchivedEntry;
 import io.cadastre.journal.store.RocksInodeStore;
 import java.io.IOException;
@@ -362,7 +361,7 @@ public final class RaftJournal implements JournalMember {
 
   @Override
   public CompletableFuture<Void> submit(PendingEntry pending) {
-    return requests.submit(pending, engine.formatLevel());
+    return requests.submit(pending);
   }
 
   @Override
@@ -491,8 +490,7 @@ public final class RaftJournal implements JournalMember {
 
   /** Whether the log exceeds the size that it may retain for unreachable members. */
   boolean isLogFull() {
-    return engine.formatLevel() >= FormatVersion.CHECKPOINTS
-        && hold.isFull(settings.segmentBytes());
+    return hold.isFull(settings.segmentBytes());
   }
 
   @Override

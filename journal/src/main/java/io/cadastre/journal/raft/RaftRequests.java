@@ -43,14 +43,14 @@ final class RaftRequests {
   }
 
   /** Appends an entry, as {@link Journal#submit} describes. */
-  CompletableFuture<Void> submit(PendingEntry pending, long formatLevel) {
+  CompletableFuture<Void> submit(PendingEntry pending) {
     RaftClientRequest request =
         RaftClientRequest.newBuilder()
             .setClientId(clientId)
             .setServerId(selfId)
             .setGroupId(groupId)
             .setCallId(callIds.incrementAndGet())
-            .setMessage(new EntryMessage(pending, formatLevel))
+            .setMessage(new EntryMessage(pending))
             .setType(RaftClientRequest.writeRequestType())
             .build();
     CompletableFuture<RaftClientReply> reply;

@@ -34,14 +34,10 @@ public final class EntryCodec {
 
   private EntryCodec() {}
 
-  /**
-   * The bytes for the log.
-   *
-   * @param formatLevel the cluster's; from {@link FormatVersion#PACKED_ENTRIES} on it may be packed
-   */
-  public static byte[] encode(JournalEntry entry, long formatLevel) {
+  /** The bytes for the log, which may be packed. */
+  public static byte[] encode(JournalEntry entry) {
     byte[] plain = entry.toByteArray();
-    if (formatLevel < FormatVersion.PACKED_ENTRIES || plain.length < WORTH_PACKING_BYTES) {
+    if (plain.length < WORTH_PACKING_BYTES) {
       return plain;
     }
     byte[] packed = new byte[COMPRESSOR.maxCompressedLength(plain.length)];

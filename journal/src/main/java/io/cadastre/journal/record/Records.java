@@ -30,6 +30,7 @@ import io.cadastre.journal.record.proto.RemoveMount;
 import io.cadastre.journal.record.proto.RemovePolicy;
 import io.cadastre.journal.record.proto.RemoveTask;
 import io.cadastre.journal.record.proto.RenameInode;
+import io.cadastre.journal.record.proto.SetFormatLevel;
 import io.cadastre.journal.record.proto.SetTimeBack;
 import io.cadastre.journal.record.proto.StoreChanged;
 import io.cadastre.journal.record.proto.TrimChanges;
@@ -76,8 +77,7 @@ public final class Records {
   }
 
   /**
-   * Creates many inodes in one directory. Requires the format level {@link
-   * FormatVersion#CREATE_INODES}.
+   * Creates many inodes in one directory.
    *
    * @param names ascending in unsigned bytes
    * @param rows one for each name
@@ -251,6 +251,12 @@ public final class Records {
                 .setId(directoryId)
                 .setMillis(millis)
                 .setStateIndex(stateIndex))
+        .build();
+  }
+
+  public static JournalRecord setFormatLevel(int level) {
+    return JournalRecord.newBuilder()
+        .setSetFormatLevel(SetFormatLevel.newBuilder().setLevel(level))
         .build();
   }
 

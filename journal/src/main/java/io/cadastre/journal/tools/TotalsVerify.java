@@ -2,7 +2,7 @@ package io.cadastre.journal.tools;
 
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeRow;
-import io.cadastre.journal.record.FormatVersion;
+import io.cadastre.journal.apply.OldLevels;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
@@ -31,7 +31,7 @@ final class TotalsVerify {
   TotalsVerify(RowReader store, StoredState state, Findings findings) {
     this.store = store;
     this.findings = findings;
-    this.active = state.formatLevel() >= FormatVersion.TOTALS;
+    this.active = state.formatLevel() >= OldLevels.TOTALS;
     try {
       uncounted = UncountedRows.of(store);
     } catch (MetadataException e) {

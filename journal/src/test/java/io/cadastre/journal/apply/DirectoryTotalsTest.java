@@ -112,7 +112,7 @@ class DirectoryTotalsTest {
   private void upgrade() throws Exception {
     apply(
         JournalRecord.newBuilder()
-            .setSetFormatLevel(SetFormatLevel.newBuilder().setLevel(FormatVersion.TOTALS))
+            .setSetFormatLevel(SetFormatLevel.newBuilder().setLevel(OldLevels.TOTALS))
             .build());
   }
 
@@ -125,7 +125,7 @@ class DirectoryTotalsTest {
   @Test
   void aRenameTakesTheSubtreeAndItsNewestMtimeAlong() throws Exception {
     long future = NOW + 1_000_000;
-    createTree(FormatVersion.TOTALS, future);
+    createTree(OldLevels.TOTALS, future);
     TotalsRow moved = totals(DEEP);
     long at = apply(Records.of(Records.rename(A, "deep", B, "deep", DEEP, row(DEEP, NOW))));
     assertThat(totals(B)).isEqualTo(new TotalsRow(1, 1, 17 * FILE, 0, 0, at, NOW + at, future));
@@ -135,7 +135,7 @@ class DirectoryTotalsTest {
 
   @Test
   void updatesAndDeletesRaiseTheChangeIndexOfAncestorsOnly() throws Exception {
-    createTree(FormatVersion.TOTALS, NOW);
+    createTree(OldLevels.TOTALS, NOW);
     long updated = apply(Records.update(DEEP, "file", FILE, row(FILE, 1)));
     assertThat(totals(A).changeIndex()).isEqualTo(updated);
     long deleted = apply(Records.delete(DEEP, "file", FILE, 0));
@@ -148,7 +148,7 @@ class DirectoryTotalsTest {
 
   @Test
   void syncMarksChangeNoTotals() throws Exception {
-    createTree(FormatVersion.TOTALS, NOW);
+    createTree(OldLevels.TOTALS, NOW);
     TotalsRow before = totals(ROOT_ID);
     apply(
         Records.selfMark(DEEP, "file", FILE, NOW, index),
@@ -159,7 +159,7 @@ class DirectoryTotalsTest {
 
   @Test
   void theCachesOfAncestorsAreNotInvalidated() throws Exception {
-    createTree(FormatVersion.TOTALS, NOW);
+    createTree(OldLevels.TOTALS, NOW);
     List<Set<Long>> reported = new ArrayList<>();
     harness.engine.addListener((changes, stateIndex) -> reported.add(changes.directories()));
     apply(Records.delete(DEEP, "file", FILE, 0));
@@ -168,7 +168,7 @@ class DirectoryTotalsTest {
 
   @Test
   void theCountEndsWithoutReadingNewDirectories() throws Exception {
-    createTree(FormatVersion.TOTALS - 1, NOW);
+    createTree(OldLevels.TOTALS - 1, NOW);
     upgrade();
     apply(Records.create(B, "new", row(10, NOW), 0), Records.create(10, "x", row(11, NOW), 0));
     assertThatThrownBy(() -> totals(A)).isInstanceOf(IllegalStateException.class);
@@ -182,7 +182,7 @@ class DirectoryTotalsTest {
 
   @Test
   void aStepEndsAtItsLimitOfDirectoriesAndSurvivesARestart() throws Exception {
-    createTree(FormatVersion.TOTALS - 1, NOW);
+    createTree(OldLevels.TOTALS - 1, NOW);
     upgrade();
     apply(Records.countRows(100, 2));
     harness.close();
@@ -197,7 +197,7 @@ class DirectoryTotalsTest {
 
   @Test
   void aCountBeforeItsFormatLevelHaltsTheReplica() throws Exception {
-    createTree(FormatVersion.TOTALS - 1, NOW);
+    createTree(OldLevels.TOTALS - 1, NOW);
     assertThatThrownBy(() -> apply(Records.countRows(1, 1)))
         .rootCause()
         .hasMessageContaining("CountRows is too new");

@@ -124,7 +124,7 @@ class ReplicatedTablesTest {
 
   @Test
   void aRecordBelowTheLevelOfItsTableHaltsTheReplica() throws Exception {
-    init(FormatVersion.READ_ONLY_SWITCH - 1);
+    init(OldLevels.READ_ONLY_SWITCH - 1);
     assertThatThrownBy(() -> apply(ReadOnlyRow.set(ON)))
         .hasRootCauseMessage("ReadOnlySwitch is too new (state index 2)");
   }

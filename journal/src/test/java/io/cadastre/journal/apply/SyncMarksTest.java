@@ -219,8 +219,7 @@ class SyncMarksTest {
           JournalEntry.newBuilder()
               .setFormat(FormatVersion.ENTRY)
               .setPlannedTerm(1)
-              .addOperations(
-                  RandomJournal.initOperation("old", FormatVersion.ENTRY_INVALIDATIONS - 1))
+              .addOperations(RandomJournal.initOperation("old", OldLevels.ENTRY_INVALIDATIONS - 1))
               .build();
       earlier.applyTogether(List.of(new LogEntry(1, 1, init)));
       assertThat(earlier.store.get(Family.STALE, KeyLayout.id(1))).isNull();

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.repository.RepositoryFiles;
-import io.cadastre.journal.record.FormatVersion;
+import io.cadastre.journal.apply.OldLevels;
 import io.cadastre.journal.snapshot.Sha256;
 import io.cadastre.journal.snapshot.StateHash;
 import io.cadastre.journal.store.Family;
@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LargeBackupTest {
   private static final String CLUSTER = "00000000-0000-4000-8000-00000000f001";
   private static final String FOLDER = CLUSTER + "/";
-  private static final int LEVEL = FormatVersion.BACKUP_FORMAT_2;
+  private static final int LEVEL = OldLevels.BACKUP_FORMAT_2;
   private static final long DAY = Duration.ofDays(1).toMillis();
   private static final Duration KEEP = Duration.ofDays(7);
   private static final BackupWriter.Sizes SMALL =

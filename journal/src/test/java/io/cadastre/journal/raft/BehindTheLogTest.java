@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.cadastre.journal.raft.storage.StorageDirectory;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.snapshot.CheckpointFetcher;
 import io.cadastre.journal.snapshot.CheckpointFiles;
 import io.cadastre.journal.snapshot.CheckpointManifest;
@@ -29,10 +28,7 @@ class BehindTheLogTest {
   @TempDir Path directory;
 
   static TestCluster cluster(Path directory) {
-    return cluster(directory, FormatVersion.LEVEL);
-  }
 
-  private static TestCluster cluster(Path directory, int formatLevel) {
     return new TestCluster(directory, 3)
         .with(
             s ->
@@ -53,7 +49,7 @@ class BehindTheLogTest {
                     s.fsync(),
                     s.lease(),
                     s.commitCap()))
-        .startAll(formatLevel);
+        .startAll();
   }
 
   /** Writes until the log of all that run begins behind what this member had. */
@@ -164,25 +160,6 @@ class BehindTheLogTest {
       cluster.writeMany("c", 5);
       cluster.converge();
       cluster.assertHealthy();
-    }
-  }
-
-  @Test
-  void belowTheLevelAtWhichAllCanFetchTheLogWaitsWithoutEnd() throws Exception {
-    try (TestCluster cluster = cluster(directory, FormatVersion.CHECKPOINTS - 1)) {
-      cluster.writeMany("a", 50);
-      cluster.converge();
-      TestNode away = cluster.followers().get(0);
-      long had = away.applied();
-      cluster.stop(away.name());
-      cluster.writeOneByOne("b", 1_000);
-      for (TestNode node : cluster.nodes()) {
-        node.journal.checkpoint();
-        assertThat(node.journal.logStartIndex()).isLessThanOrEqualTo(had);
-      }
-      TestNode back = cluster.start(away.name());
-      cluster.converge();
-      assertThat(back.behind).isEqualTo(-1);
     }
   }
 }

@@ -17,6 +17,7 @@ import io.cadastre.journal.apply.ApplyEngine;
 import io.cadastre.journal.apply.ApplyMetrics;
 import io.cadastre.journal.apply.FeedRows;
 import io.cadastre.journal.apply.KeyRows;
+import io.cadastre.journal.apply.OldLevels;
 import io.cadastre.journal.apply.RetainedRows;
 import io.cadastre.journal.apply.SkippedRows;
 import io.cadastre.journal.apply.TokenRows;
@@ -215,7 +216,7 @@ class GoldenFormatTest {
       assertThat(node.hash()).isEqualTo(recorded);
       cluster.nextId(1_000_000);
       cluster.writeMany("new", 3);
-      int feedRows = level(format) >= FormatVersion.FEEDS ? 3 : 0;
+      int feedRows = level(format) >= OldLevels.FEEDS ? 3 : 0;
       assertThat(node.hash().rows()).isEqualTo(recorded.rows() + 6 + feedRows);
       cluster.assertHealthy();
     }
@@ -250,7 +251,7 @@ class GoldenFormatTest {
             }
           });
     }
-    assertThat(packed.get() > 0).isEqualTo(level(format) >= FormatVersion.PACKED_ENTRIES);
+    assertThat(packed.get() > 0).isEqualTo(level(format) >= OldLevels.PACKED_ENTRIES);
   }
 
   private static boolean isPacked(byte[] data) {
@@ -324,7 +325,7 @@ class GoldenFormatTest {
 
   /** A history that starts at level 4, and counts its totals after the upgrade. */
   private static List<PlannedOperation> upgradedHistory(UUID group) {
-    int before = FormatVersion.TOTALS - 1;
+    int before = OldLevels.TOTALS - 1;
     RandomJournal journal = new RandomJournal(1, before);
     List<PlannedOperation> history = new ArrayList<>();
     history.add(RandomJournal.initOperation(group.toString(), before));

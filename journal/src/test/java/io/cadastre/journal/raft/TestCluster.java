@@ -10,7 +10,6 @@ import io.cadastre.core.net.FreePorts;
 import io.cadastre.core.testing.Slow;
 import io.cadastre.core.testing.Waits;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.PlannedOperation;
 import io.cadastre.journal.snapshot.StateHash;
@@ -200,19 +199,14 @@ final class TestCluster implements AutoCloseable {
 
   /** Starts all members and journals the first record of the cluster if it is new. */
   TestCluster startAll() {
-    return startAll(FormatVersion.LEVEL);
-  }
 
-  /** As above; a new cluster has this format level. */
-  TestCluster startAll(int formatLevel) {
     members.forEach(member -> start(member.name()));
     node(members.get(ThreadLocalRandom.current().nextInt(members.size())).name())
         .journal
         .startFirstElection();
     TestNode leader = leader();
     if (leader.hash().rows() == 0) {
-      assertThat(write(RandomJournal.initOperation(clusterId, formatLevel)).get())
-          .isEqualTo("applied");
+      assertThat(write(RandomJournal.initOperation(clusterId)).get()).isEqualTo("applied");
     }
     return this;
   }

@@ -51,19 +51,11 @@ class EntryCodecTest {
   @Test
   void aLargeEntryHasAFractionOfItsBytesAndComesBackAsItWas() throws Exception {
     JournalEntry entry = load(1_000);
-    byte[] bytes = EntryCodec.encode(entry, FormatVersion.PACKED_ENTRIES);
+    byte[] bytes = EntryCodec.encode(entry);
     assertThat(bytes.length).isLessThan(entry.getSerializedSize() / 3);
     JournalEntry outer = JournalEntry.parseFrom(bytes);
     assertThat(outer.getFormat()).isEqualTo(FormatVersion.PACKED_ENTRY);
     assertThat(outer.getOperationsCount()).isZero();
-    assertThat(EntryCodec.decode(bytes)).isEqualTo(entry);
-  }
-
-  @Test
-  void anEntryIsWrittenAsItIsWhereAMemberCouldNotUnpackIt() throws Exception {
-    JournalEntry entry = load(1_000);
-    byte[] bytes = EntryCodec.encode(entry, FormatVersion.PACKED_ENTRIES - 1);
-    assertThat(JournalEntry.parseFrom(bytes)).isEqualTo(entry);
     assertThat(EntryCodec.decode(bytes)).isEqualTo(entry);
   }
 
@@ -75,7 +67,7 @@ class EntryCodecTest {
         List.of(
             load(3),
             entry(PlannedOperation.newBuilder().addRecords(Records.create(1, "n", noise, 0))))) {
-      byte[] bytes = EntryCodec.encode(entry, FormatVersion.PACKED_ENTRIES);
+      byte[] bytes = EntryCodec.encode(entry);
       assertThat(JournalEntry.parseFrom(bytes)).isEqualTo(entry);
       assertThat(EntryCodec.decode(bytes)).isEqualTo(entry);
     }
@@ -91,7 +83,7 @@ class EntryCodecTest {
   @Test
   void whatCannotBeUnpackedIsNoEntry() {
     JournalEntry good = load(1_000);
-    byte[] bytes = EntryCodec.encode(good, FormatVersion.PACKED_ENTRIES);
+    byte[] bytes = EntryCodec.encode(good);
     PackedEntry inside;
     try {
       inside = JournalEntry.parseFrom(bytes).getPacked();
@@ -118,7 +110,7 @@ class EntryCodecTest {
 
   @Test
   void aPackedEntryHoldsNoOtherPackedOne() {
-    byte[] packed = EntryCodec.encode(load(50_000), FormatVersion.PACKED_ENTRIES);
+    byte[] packed = EntryCodec.encode(load(50_000));
     LZ4Compressor compressor = LZ4Factory.fastestJavaInstance().fastCompressor();
     byte[] twice = packed(packed.length, compressor.compress(packed)).build().toByteArray();
     assertThatThrownBy(() -> EntryCodec.decode(twice))
@@ -131,7 +123,7 @@ class EntryCodecTest {
   void bytesAreAnEntryOrRefusedAndTakeLittleMemory() {
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     byte[] small = packed(64 << 20, new byte[] {0x1f, 0x61, 1, 0}).build().toByteArray();
-    byte[] large = EntryCodec.encode(load(500), FormatVersion.PACKED_ENTRIES);
+    byte[] large = EntryCodec.encode(load(500));
     for (int seed = 0; seed < 3_000; seed++) {
       Random random = new Random(seed);
       byte[] bytes = new Scrambler(random).damaged(random.nextBoolean() ? small : large);

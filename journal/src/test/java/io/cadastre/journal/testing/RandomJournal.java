@@ -9,6 +9,7 @@ import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.inode.proto.Xattr;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.FeedRows;
+import io.cadastre.journal.apply.OldLevels;
 import io.cadastre.journal.apply.TokenRows;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
@@ -159,7 +160,7 @@ public final class RandomJournal {
 
   /** As above, of a cluster that is upgraded from format level 4 after a third of the entries. */
   public static List<LogEntry> upgradedLog(long seed, int entries) {
-    return new RandomJournal(seed, FormatVersion.TOTALS - 1).entries(entries);
+    return new RandomJournal(seed, OldLevels.TOTALS - 1).entries(entries);
   }
 
   /** As {@link #log}, of a cluster whose time is set back now and then. */
@@ -225,7 +226,7 @@ public final class RandomJournal {
         InodeRow.body(row(node.id, node.directory, rowMillis, owner)).toBuilder();
     if (node.directory) {
       body.setMode(DIRECTORY_MODES[attributes.nextInt(DIRECTORY_MODES.length)]);
-      if (formatLevel >= FormatVersion.ACLS && rowMillis % 5 == 0) {
+      if (formatLevel >= OldLevels.ACLS && rowMillis % 5 == 0) {
         InodeAcls.set(body, Acl.parse("user:carol:---,group::r-x"));
       }
     } else if (attributes.nextInt(10) == 0) {
@@ -311,10 +312,10 @@ public final class RandomJournal {
     int records = random.nextInt(1, 4);
     for (int i = 0; i < records; i++) {
       plan().forEach(operation::addRecords);
-      if (formatLevel >= FormatVersion.FEEDS && feedDice.nextInt(20) == 0) {
+      if (formatLevel >= OldLevels.FEEDS && feedDice.nextInt(20) == 0) {
         feed().forEach(operation::addRecords);
       }
-      if (formatLevel >= FormatVersion.SKIPPED_ENTRIES && skipDice.nextInt(10) == 0) {
+      if (formatLevel >= OldLevels.SKIPPED_ENTRIES && skipDice.nextInt(10) == 0) {
         operation.addRecords(skipped());
       }
       if (counts && attributes.nextInt(6) == 0) {
@@ -549,10 +550,10 @@ public final class RandomJournal {
 
   private JournalRecord mark() {
     long at = index - random.nextInt(5);
-    if (formatLevel >= FormatVersion.KEYS && at % 7 == 0) {
+    if (formatLevel >= OldLevels.KEYS && at % 7 == 0) {
       return keys(at);
     }
-    if (formatLevel >= FormatVersion.SYNC_EVIDENCE && at % 4 == 0) {
+    if (formatLevel >= OldLevels.SYNC_EVIDENCE && at % 4 == 0) {
       return evidence(at);
     }
     int dice = random.nextInt(7);
@@ -563,7 +564,7 @@ public final class RandomJournal {
                   ? any(List.of(NAMES))
                   : any(List.copyOf(parent.children.keySet())))
               .getBytes(StandardCharsets.UTF_8);
-      if (formatLevel >= FormatVersion.NAME_INVALIDATIONS && at % 3 == 0) {
+      if (formatLevel >= OldLevels.NAME_INVALIDATIONS && at % 3 == 0) {
         return dice == 5
             ? Records.invalidPath(parent.id, name, at)
             : Records.inheritInvalidation(parent.id, name);

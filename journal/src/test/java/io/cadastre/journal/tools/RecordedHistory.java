@@ -88,7 +88,7 @@ final class RecordedHistory {
       ArchivedEntry.Builder entry =
           ArchivedEntry.newBuilder().setTerm(at.term()).setIndex(at.index());
       if (at.entry() != null) {
-        byte[] records = EntryCodec.encode(at.entry(), FormatVersion.LEVEL);
+        byte[] records = EntryCodec.encode(at.entry());
         entry.setRecords(ByteString.copyFrom(records));
       }
       entries.add(entry.build());

@@ -11,7 +11,6 @@ import io.cadastre.journal.backup.LogArchive;
 import io.cadastre.journal.backup.LogFile;
 import io.cadastre.journal.backup.LogRun;
 import io.cadastre.journal.raft.JournalMember;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.ArchivedEntry;
 import io.cadastre.journal.snapshot.Workers;
 import io.cadastre.server.transaction.LeaderTask;
@@ -306,9 +305,7 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
 
   /** Writes one or several files; returns false if no entries remain. */
   private boolean write(LogArchive archive) throws IOException {
-    // A leader of an older release would resume after a hole instead of filling it.
-    boolean parallel = steady && journal.engine().formatLevel() >= FormatVersion.PARALLEL_ARCHIVE;
-    List<Batch> batches = read(parallel ? LogArchive.PARALLEL_FILES : 1);
+    List<Batch> batches = read(steady ? LogArchive.PARALLEL_FILES : 1);
     if (batches.isEmpty()) {
       long start = journal.logStartIndex();
       if (start <= next) {

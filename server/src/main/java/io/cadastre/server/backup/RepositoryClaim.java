@@ -8,7 +8,6 @@ import io.cadastre.journal.apply.RepositoryRows;
 import io.cadastre.journal.backup.Backup;
 import io.cadastre.journal.backup.Repository;
 import io.cadastre.journal.backup.RepositoryIdentity;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.MetadataExceptions;
 import io.cadastre.ufs.spi.UfsLocation;
@@ -82,7 +81,7 @@ public final class RepositoryClaim {
                     : require(
                         files,
                         it -> known.get().equals(it.id()) || known.get().equals(it.predecessor())));
-    if (!known.equals(Optional.of(id)) && canRemember()) {
+    if (!known.equals(Optional.of(id))) {
       try {
         leadership.appendBlocking(List.of(RepositoryRows.put(uri(), id))).join();
       } catch (CompletionException e) {
@@ -124,12 +123,6 @@ public final class RepositoryClaim {
       RepositoryIdentity.renew(files, clusterId, known.get());
     }
     mismatch = "";
-  }
-
-  private boolean canRemember() {
-    try (AppliedView view = views.get()) {
-      return view.formatLevel() >= FormatVersion.STORE_EVENTS;
-    }
   }
 
   private Optional<String> remembered() {

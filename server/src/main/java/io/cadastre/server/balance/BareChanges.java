@@ -34,7 +34,7 @@ public record BareChanges(LocalCounts counts, ToIntFunction<MountPoint> pageEntr
   }
 
   private static long files(AppliedView view, long directoryId) {
-    return view.hasTotals() ? view.totals(directoryId).files() : 0;
+    return view.totals(directoryId).files();
   }
 
   private void credit(MountPoint mount, long requests) {

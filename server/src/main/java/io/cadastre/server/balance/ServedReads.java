@@ -112,11 +112,10 @@ public final class ServedReads {
         : Math.max(1, size.directories() + size.files() / pageEntries.applyAsInt(mount));
   }
 
-  /** Includes the mounts below; zero while the cluster has no totals. */
+  /** Includes the mounts below. */
   private Size size(AppliedView view, NamespacePath directory) {
     return rules
         .directory(view, directory)
-        .filter(found -> view.hasTotals())
         .map(found -> view.totals(found.id()))
         .map(totals -> new Size(totals.directories() + 1, totals.files()))
         .orElse(new Size(0, 0));

@@ -4,7 +4,6 @@ import io.cadastre.core.api.KeyLimits;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
 import io.cadastre.core.metrics.Metrics;
-import io.cadastre.core.time.TimeSource;
 import io.cadastre.server.namespace.through.IntentResolver;
 import io.cadastre.server.namespace.upkeep.ChangeTrimmer;
 import io.cadastre.server.namespace.upkeep.IncompleteFiles;
@@ -16,7 +15,6 @@ import io.cadastre.server.namespace.upkeep.MountPlaces;
 import io.cadastre.server.namespace.upkeep.OperationExpirer;
 import io.cadastre.server.namespace.upkeep.Reclaimer;
 import io.cadastre.server.namespace.upkeep.RetainedExpirer;
-import io.cadastre.server.namespace.upkeep.TotalsCounter;
 import io.cadastre.server.quorum.FormatRaiser;
 import io.cadastre.server.quorum.MemberFormats;
 import io.cadastre.server.quorum.MemberInfos;
@@ -59,7 +57,6 @@ final class LeaderWork {
             configuration.get(ConfigKeys.RECLAIM_ENTRIES_PER_SECOND),
             syncs.pace()::givesWay,
             metrics),
-        new TotalsCounter(TimeSource.system()),
         new IncompleteFiles(
             changes.transactions(),
             ufs.access(),

@@ -100,8 +100,6 @@ final class MasterMetrics {
         MetricNames.EVENTS_FAILING,
         journal,
         view -> view.image(EventRows.TABLE).failing().size());
-    viewed(metrics, MetricNames.TOTALS_COMPLETE, journal, view -> view.hasTotals() ? 1 : 0);
-    viewed(metrics, MetricNames.TOTALS_COUNTED, journal, view -> view.uncounted().countedRows());
     viewed(metrics, MetricNames.RECLAIM_PENDING, journal, MasterMetrics::detached);
     metrics.gauge(MetricNames.VIEWS_OPEN, views::size);
     metrics.count(MetricNames.VIEWS_EXPIRED, views::expired);

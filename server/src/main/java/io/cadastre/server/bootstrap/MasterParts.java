@@ -8,8 +8,7 @@ import io.cadastre.server.cache.DirectoryCache;
 import io.cadastre.server.lock.LockMetrics;
 import io.cadastre.server.lock.LockSettings;
 import io.cadastre.server.lock.LockTable;
-import io.cadastre.server.quorum.FormatRaiser;
-import java.time.Duration;
+import io.cadastre.server.upgrade.Migration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BiFunction;
@@ -24,7 +23,7 @@ import java.util.function.Supplier;
  * @param lockTables makes the path locks of each term
  * @param clusterTime what cluster time follows while this master leads
  * @param formatLevel the newest format level that this master announces, and lets a cluster reach
- * @param formatDelay how long an upgrade can be undone
+ * @param migrationLevel the oldest format level that this master serves
  * @param journals opens the journal
  */
 record MasterParts(
@@ -33,7 +32,7 @@ record MasterParts(
     LockTables lockTables,
     TimeSource clusterTime,
     int formatLevel,
-    Duration formatDelay,
+    int migrationLevel,
     Journals journals) {
   /** As they are. */
   static final MasterParts DEFAULT =
@@ -43,7 +42,7 @@ record MasterParts(
           LockTable::new,
           TimeSource.system(),
           FormatVersion.LEVEL,
-          FormatRaiser.DELAY,
+          Migration.LEVEL,
           Journals.RATIS);
 
   /** The constructor of {@link LockTable}. */
@@ -59,36 +58,31 @@ record MasterParts(
 
   MasterParts withTermFence(Supplier<TermFence> other) {
     return new MasterParts(
-        other, directoryCache, lockTables, clusterTime, formatLevel, formatDelay, journals);
+        other, directoryCache, lockTables, clusterTime, formatLevel, migrationLevel, journals);
   }
 
   MasterParts withDirectoryCache(BiFunction<Integer, BlockCache, DirectoryCache> other) {
     return new MasterParts(
-        termFence, other, lockTables, clusterTime, formatLevel, formatDelay, journals);
+        termFence, other, lockTables, clusterTime, formatLevel, migrationLevel, journals);
   }
 
   MasterParts withLockTables(LockTables other) {
     return new MasterParts(
-        termFence, directoryCache, other, clusterTime, formatLevel, formatDelay, journals);
+        termFence, directoryCache, other, clusterTime, formatLevel, migrationLevel, journals);
   }
 
   MasterParts withClusterTime(TimeSource other) {
     return new MasterParts(
-        termFence, directoryCache, lockTables, other, formatLevel, formatDelay, journals);
+        termFence, directoryCache, lockTables, other, formatLevel, migrationLevel, journals);
   }
 
-  MasterParts withFormatLevel(int other) {
+  MasterParts withFormatLevels(int oldest, int newest) {
     return new MasterParts(
-        termFence, directoryCache, lockTables, clusterTime, other, formatDelay, journals);
-  }
-
-  MasterParts withFormatDelay(Duration other) {
-    return new MasterParts(
-        termFence, directoryCache, lockTables, clusterTime, formatLevel, other, journals);
+        termFence, directoryCache, lockTables, clusterTime, newest, oldest, journals);
   }
 
   MasterParts withJournals(Journals other) {
     return new MasterParts(
-        termFence, directoryCache, lockTables, clusterTime, formatLevel, formatDelay, other);
+        termFence, directoryCache, lockTables, clusterTime, formatLevel, migrationLevel, other);
   }
 }

@@ -66,6 +66,7 @@ import io.cadastre.server.top.ClusterTop;
 import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.server.transaction.LeaderTask;
 import io.cadastre.server.transaction.Leadership;
+import io.cadastre.server.upgrade.Migration;
 import io.cadastre.ufs.plugin.StorePlugins;
 import io.cadastre.ufs.spi.UnderFileSystems;
 import java.util.List;
@@ -96,6 +97,7 @@ public final class MasterServer implements AutoCloseable {
   private final MasterStatus status;
   private final MemberFormats formats;
   private final FormatRaiser raiser;
+  private final Migration migration;
   private final Metrics metrics = new Metrics();
   private final UnreadBytes unread =
       new UnreadBytes(MemoryBudget.ofProcess().bytes(MemoryBound.UNREAD_RESPONSES));
@@ -223,9 +225,10 @@ public final class MasterServer implements AutoCloseable {
       opened.add(epochs.watch());
       audit = opened.add(audit(configuration, name));
       fitness = opened.add(fitness(configuration, following, parts));
+      migration = migration(configuration, parts);
       status = status(configuration, name, parts.formatLevel(), syncs);
       formats = new MemberFormats(others, parts.formatLevel(), status::uptimeMillis);
-      raiser = raiser(configuration, parts);
+      raiser = new FormatRaiser(role::require, formats, mayRaise(configuration));
       haltIfDifferent(name, fatal);
       replica = replica(configuration, following, changes, syncs, failpoints);
       opened.add(replica.link()::close);
@@ -295,7 +298,16 @@ public final class MasterServer implements AutoCloseable {
       SyncParts syncs,
       Failpoints failpoints) {
     return ReplicaParts.of(
-        configuration, storage, following, changes, syncs, executors, dialer, metrics, failpoints);
+        configuration,
+        storage,
+        following,
+        migration,
+        changes,
+        syncs,
+        executors,
+        dialer,
+        metrics,
+        failpoints);
   }
 
   private List<LeaderTask> leaderWork(
@@ -315,25 +327,18 @@ public final class MasterServer implements AutoCloseable {
         raiser);
   }
 
-  private FormatRaiser raiser(Configuration configuration, MasterParts parts) {
-    return new FormatRaiser(
-        role::require,
-        formats,
-        configuration.get(ConfigKeys.JOURNAL_FORMAT_RAISE),
-        parts.formatDelay());
+  private Migration migration(Configuration configuration, MasterParts parts) {
+    return new Migration(journal, others, parts.migrationLevel(), mayRaise(configuration), metrics);
+  }
+
+  private static boolean mayRaise(Configuration configuration) {
+    return configuration.get(ConfigKeys.JOURNAL_FORMAT_RAISE);
   }
 
   private UfsParts ufs(
       Configuration configuration, UnderFileSystems storeTypes, Failpoints failpoints) {
     return UfsParts.of(
-        configuration,
-        storeTypes,
-        storage,
-        journal,
-        executors,
-        balances.own(),
-        metrics,
-        failpoints);
+        configuration, storeTypes, storage, executors, balances.own(), metrics, failpoints);
   }
 
   private BackupParts backups(
@@ -391,6 +396,7 @@ public final class MasterServer implements AutoCloseable {
                 parts.withClusterTime(fitness.agreedTime()),
                 fatal)
             ::open,
+        migration::runBefore,
         work,
         journal);
   }
@@ -399,7 +405,11 @@ public final class MasterServer implements AutoCloseable {
     mounted.retain(mounts);
     fitness.follow(mounts);
     balances.own().follow(mounts);
-    mounts.all().forEach(mount -> mountStates.publish(metrics, journal::view, mount.path()));
+    mounts
+        .all()
+        .forEach(
+            mount ->
+                mountStates.publish(metrics, journal::view, migration::isPending, mount.path()));
   }
 
   private static MasterExecutors executors(Configuration configuration, String name) {
@@ -434,6 +444,7 @@ public final class MasterServer implements AutoCloseable {
         journal,
         role,
         others,
+        migration,
         disk,
         fitness,
         checkpoints.fetch(),

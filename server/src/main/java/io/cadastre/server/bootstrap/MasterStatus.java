@@ -12,7 +12,6 @@ import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.journal.raft.MemberCondition;
 import io.cadastre.journal.raft.Membership;
 import io.cadastre.journal.record.proto.ReadOnlySwitch;
-import io.cadastre.journal.store.Family;
 import io.cadastre.server.balance.WasteWatch;
 import io.cadastre.server.call.CredentialExpiryMonitor;
 import io.cadastre.server.call.GroupMapping;
@@ -21,7 +20,6 @@ import io.cadastre.server.fitness.Fitness;
 import io.cadastre.server.http.Health;
 import io.cadastre.server.http.HealthSource;
 import io.cadastre.server.lock.LockSnapshot;
-import io.cadastre.server.namespace.upkeep.TotalsCounter;
 import io.cadastre.server.quorum.DiskWatch;
 import io.cadastre.server.quorum.HealthWarning;
 import io.cadastre.server.quorum.MasterRole;
@@ -33,6 +31,7 @@ import io.cadastre.server.quorum.WarningCode;
 import io.cadastre.server.sync.event.EventStanding;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.ReadOnlyGate;
+import io.cadastre.server.upgrade.Migration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -48,6 +47,7 @@ final class MasterStatus implements NodeStatus, HealthSource {
   private final int formatLevel;
   private final JournalMember journal;
   private final MasterRole role;
+  private final Migration migration;
   private final DiskWatch disk;
   private final Fitness fitness;
   private final CheckpointFetch fetch;
@@ -73,6 +73,7 @@ final class MasterStatus implements NodeStatus, HealthSource {
       JournalMember journal,
       MasterRole role,
       MemberInfos members,
+      Migration migration,
       DiskWatch disk,
       Fitness fitness,
       CheckpointFetch fetch,
@@ -92,6 +93,7 @@ final class MasterStatus implements NodeStatus, HealthSource {
     this.formatLevel = formatLevel;
     this.journal = journal;
     this.role = role;
+    this.migration = migration;
     this.disk = disk;
     this.fitness = fitness;
     this.fetch = fetch;
@@ -259,11 +261,6 @@ final class MasterStatus implements NodeStatus, HealthSource {
         .build();
   }
 
-  /** RocksDB's estimate of the number of files and directories. */
-  private long entries() {
-    return journal.store().property(Family.CHILDREN, "rocksdb.estimate-num-keys");
-  }
-
   private String state() {
     String fetching = fetch.state();
     if (!fetching.isEmpty()) {
@@ -277,12 +274,14 @@ final class MasterStatus implements NodeStatus, HealthSource {
       return QuorumStatus.ROLLED_BACK;
     }
     if (!follows()) {
-      return "waiting for a leader";
+      return migration.state().orElse("waiting for a leader");
     }
     if (condition == MemberCondition.STALLED || fitness.isStuck()) {
       return QuorumStatus.STALLED;
     }
-    return journal.isCatchingUp() ? QuorumStatus.CATCHING_UP : QuorumStatus.SERVING;
+    return journal.isCatchingUp()
+        ? QuorumStatus.CATCHING_UP
+        : migration.state().orElse(QuorumStatus.SERVING);
   }
 
   @Override
@@ -302,7 +301,6 @@ final class MasterStatus implements NodeStatus, HealthSource {
       add(report, "cluster", "state index", view.stateIndex());
       add(report, "cluster", "format level", view.formatLevel());
       add(report, "cluster", "format level that this master reads", formatLevel);
-      add(report, "cluster", "directory totals", TotalsCounter.state(view, entries()));
       add(report, "cluster", "read-only", readOnly(view.image(ReadOnlyRow.TABLE)));
       add(report, "cluster", "mounts", view.mounts().all().size());
       add(report, "cluster", "policies", view.policies().all().size());

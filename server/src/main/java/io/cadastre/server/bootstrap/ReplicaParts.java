@@ -17,6 +17,7 @@ import io.cadastre.server.rpc.LeaderLink;
 import io.cadastre.server.rpc.ReplicaGrpcService;
 import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.server.transaction.Leadership;
+import io.cadastre.server.upgrade.Migration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -31,6 +32,7 @@ record ReplicaParts(
       Configuration configuration,
       StorageParts storage,
       JournalParts following,
+      Migration migration,
       ChangeParts changes,
       SyncParts syncs,
       MasterExecutors executors,
@@ -60,6 +62,7 @@ record ReplicaParts(
         new ReplicaReads(
             role::current,
             journal.engine(),
+            migration::isPending,
             changes.gate(),
             syncs.sync(),
             barriers,

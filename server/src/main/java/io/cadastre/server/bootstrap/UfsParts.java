@@ -3,8 +3,6 @@ package io.cadastre.server.bootstrap;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
 import io.cadastre.core.metrics.Metrics;
-import io.cadastre.journal.raft.JournalMember;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.server.balance.BareChanges;
 import io.cadastre.server.balance.LocalCounts;
 import io.cadastre.server.mount.MountedFileSystems;
@@ -38,7 +36,6 @@ record UfsParts(
       Configuration configuration,
       UnderFileSystems types,
       StorageParts storage,
-      JournalMember journal,
       MasterExecutors executors,
       LocalCounts counts,
       Metrics metrics,
@@ -56,7 +53,6 @@ record UfsParts(
                 breaker(configuration),
                 configuration.get(ConfigKeys.EVENTS_SOURCES_MAX)),
             MasterMetrics.stores(metrics),
-            () -> journal.engine().formatLevel() >= FormatVersion.ACLS,
             (mount, cause) -> counts.of(mount).sent(cause));
     return new UfsParts(
         mounted,

@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.LongAdder;
  * raises the change index in the totals of its directory, so two views with the same index there
  * have the same rows, except for their sync marks. A sync mark is recorded here before its state
  * index is published. So a block serves a view if both have the same change index, and both are at
- * or after the directory's last mark. A view without totals gets no cached block.
+ * or after the directory's last mark.
  *
  * <p>Thread-safe. It lives as long as its inode store.
  */
@@ -72,7 +72,7 @@ public class BlockCache {
    * @param wanted how many entries the caller needs at most. The block may have more or fewer.
    */
   public EntryBlock get(AppliedView view, long directoryId, String after, long wanted) {
-    if (blocks == null || !view.hasTotals()) {
+    if (blocks == null) {
       return read(view, directoryId, after, wanted);
     }
     Key key = new Key(directoryId, after);

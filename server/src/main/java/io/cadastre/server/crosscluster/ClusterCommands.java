@@ -16,7 +16,6 @@ import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.ApplyEngine;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.Peer;
@@ -170,14 +169,6 @@ public final class ClusterCommands {
               + "'; expected up to "
               + LONGEST_NAME
               + " letters, digits, dots, dashes and underscores, such as paris");
-    }
-    try (AppliedView view = leadership.view()) {
-      if (view.formatLevel() < FormatVersion.PEERS) {
-        throw new MetadataException(
-            ErrorCode.UNSUPPORTED,
-            "Some masters of this cluster run a release without cross-cluster sync; upgrade them"
-                + " first");
-      }
     }
     ClusterRegistry registry = ClusterRegistryUpdater.registry(leadership);
     requireFree(registry, name);

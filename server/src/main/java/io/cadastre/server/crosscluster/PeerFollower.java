@@ -14,7 +14,6 @@ import io.cadastre.journal.record.proto.Peer;
 import io.cadastre.journal.record.proto.PutPeer;
 import io.cadastre.journal.record.proto.PutPosition;
 import io.cadastre.journal.record.proto.StoreChanged;
-import io.cadastre.server.effects.ChangedPlaces;
 import io.cadastre.server.effects.SharedPlaces;
 import io.cadastre.server.sync.event.InvalidationWriter;
 import io.cadastre.server.transaction.Leadership;
@@ -301,19 +300,13 @@ final class PeerFollower implements Runnable {
     ClusterRegistryUpdater.append(leadership, records);
   }
 
-  private StoreChanged changed(StorePlace place, PlaceChange reported) {
-    StoreChanged change =
-        StoreChanged.newBuilder()
-            .setRealm(place.realm())
-            .setPath(place.path())
-            .setBelow(reported.getBelow())
-            .setTold(true)
-            .build();
-    if (!reported.getEntries()) {
-      return change;
-    }
-    try (AppliedView view = leadership.view()) {
-      return ChangedPlaces.withEntries(view, change);
-    }
+  private static StoreChanged changed(StorePlace place, PlaceChange reported) {
+    return StoreChanged.newBuilder()
+        .setRealm(place.realm())
+        .setPath(place.path())
+        .setBelow(reported.getBelow())
+        .setEntries(reported.getEntries())
+        .setTold(true)
+        .build();
   }
 }

@@ -1,7 +1,6 @@
 package io.cadastre.server.effects;
 
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.OpenIntentOrBuilder;
@@ -39,9 +38,6 @@ public final class ChangedPlaces {
 
   private static List<JournalRecord> of(
       AppliedView view, long mountId, List<String> storePaths, boolean below) {
-    if (view.formatLevel() < FormatVersion.STORE_CHANGES) {
-      return List.of();
-    }
     return SharedPlaces.rootOf(view, mountId).stream()
         .flatMap(
             root -> storePaths.stream().map(path -> record(mountId, root.resolve(path), below)))
@@ -72,14 +68,7 @@ public final class ChangedPlaces {
    */
   public static List<JournalRecord> ofEntries(AppliedView view, long mountId, String storePath) {
     return ofClient(view, mountId, List.of(storePath), false).stream()
-        .map(record -> Records.of(withEntries(view, record.getStoreChanged())))
+        .map(record -> Records.of(record.getStoreChanged().toBuilder().setEntries(true).build()))
         .toList();
-  }
-
-  /** Extends a change of a directory to its entries; below format level 13, to its subtree. */
-  public static StoreChanged withEntries(AppliedView view, StoreChanged change) {
-    return view.formatLevel() < FormatVersion.DIRECTORY_CHANGES
-        ? change.toBuilder().setBelow(true).build()
-        : change.toBuilder().setEntries(true).build();
   }
 }

@@ -31,12 +31,12 @@ public final class Discovery {
    * The store has an entry that no listing has shown, and the change creates or replaces its row.
    */
   public static Discovery unlistedEntry(long parentId, String name) {
-    return new Discovery(view -> EvidenceRule.ofNew(view, parentId, name));
+    return new Discovery(view -> EvidenceRule.ofNew(parentId, name));
   }
 
   /** The entry of this row had this status before the change. */
   public static Discovery status(long parentId, String name, byte[] row, UfsStatus status) {
-    return new Discovery(view -> EvidenceRule.ofLookup(view, parentId, name, row, status));
+    return new Discovery(view -> EvidenceRule.ofLookup(parentId, name, row, status));
   }
 
   /** The store has an entry that the change neither replaces nor loads. */
@@ -46,12 +46,12 @@ public final class Discovery {
 
   /** A directory has entries that the namespace lacks. */
   public static Discovery unknownEntries(long directoryId) {
-    return new Discovery(view -> EvidenceRule.outdatedListing(view, directoryId));
+    return new Discovery(view -> EvidenceRule.outdatedListing(directoryId));
   }
 
   /** The store had lost a known directory, and the change has created it again. */
   public static Discovery recreatedDirectory(long directoryId) {
-    return new Discovery(view -> EvidenceRule.outdatedSubtree(view, directoryId, 0));
+    return new Discovery(view -> EvidenceRule.outdatedSubtree(directoryId, 0));
   }
 
   /** The files below a directory differ from their rows. */

@@ -47,7 +47,7 @@ public record Effects(AppliedView view, LongSupplier ids, long nowMillis) {
   public static List<JournalRecord> withoutStore(
       AppliedView view, NamespacePath path, List<JournalRecord> own) {
     List<JournalRecord> records = withMoves(view, own);
-    records.addAll(Invalidations.ofAdopted(view, own));
+    records.addAll(Invalidations.ofAdopted(own));
     records.addAll(Invalidations.ofDeletedUploads(view, own));
     boolean hasEvents =
         view.mounts()
@@ -59,7 +59,6 @@ public record Effects(AppliedView view, LongSupplier ids, long nowMillis) {
         // The sync that finds the entry again must not take it for a change without an event.
         records.addAll(
             EvidenceRule.outdatedListing(
-                view,
                 record.hasDeleteInode()
                     ? record.getDeleteInode().getParentId()
                     : record.getDetachSubtree().getParentId()));
@@ -105,8 +104,7 @@ public record Effects(AppliedView view, LongSupplier ids, long nowMillis) {
       RenameInode rename = record.getRenameInode();
       if (record.hasRenameInode() && InodeRow.isDirectory(rename.getRow().toByteArray())) {
         records.addAll(
-            Invalidations.ofArrival(
-                view, rename.getToParentId(), rename.getToName().toStringUtf8()));
+            Invalidations.ofArrival(rename.getToParentId(), rename.getToName().toStringUtf8()));
         records.addAll(Invalidations.ofMoved(view, rename.getId()));
       }
     }
@@ -118,11 +116,10 @@ public record Effects(AppliedView view, LongSupplier ids, long nowMillis) {
       return List.of();
     }
     List<JournalRecord> records =
-        new ArrayList<>(
-            Invalidations.ofLeaving(view, parentId, name.toStringUtf8(), view.stateIndex()));
+        new ArrayList<>(Invalidations.ofLeaving(parentId, name.toStringUtf8(), view.stateIndex()));
     if (SkippedEntries.areIn(view, parentId)) {
       // The directory may have hidden an object of its name.
-      records.addAll(EvidenceRule.outdatedListing(view, parentId));
+      records.addAll(EvidenceRule.outdatedListing(parentId));
     }
     return records;
   }
@@ -138,10 +135,9 @@ public record Effects(AppliedView view, LongSupplier ids, long nowMillis) {
         switch (conclusion.ending()) {
           case NOT_APPLIED -> List.of();
           case CONFIRMED -> List.of(effect);
-          case OBSERVED -> List.of(effect, Invalidations.ofAdopted(view, planned));
+          case OBSERVED -> List.of(effect, Invalidations.ofAdopted(planned));
           case SETTLED ->
-              List.of(
-                  effect, Invalidations.ofAdopted(view, planned), evidence(planned, conclusion));
+              List.of(effect, Invalidations.ofAdopted(planned), evidence(planned, conclusion));
           case STEPPED -> List.of(effect, Invalidations.afterSteps(view, effect));
           case LEFT_AT_SOURCE ->
               List.of(
@@ -263,6 +259,6 @@ public record Effects(AppliedView view, LongSupplier ids, long nowMillis) {
             && conclusion.store().isSameContent(known, status.fingerprint());
     return onlyTouched
         ? List.of()
-        : EvidenceRule.ofLookup(view, parentId, name.toStringUtf8(), row, status);
+        : EvidenceRule.ofLookup(parentId, name.toStringUtf8(), row, status);
   }
 }

@@ -58,22 +58,21 @@ public final class EvidenceRule {
   private EvidenceRule() {}
 
   /** The records for an entry that was looked up alone, and whose row takes over this status. */
-  static List<JournalRecord> ofLookup(
-      AppliedView view, long parentId, String name, byte[] row, UfsStatus status) {
-    return of(view, Change.of(name, row, status), parentId, InodeRow.id(row));
+  static List<JournalRecord> ofLookup(long parentId, String name, byte[] row, UfsStatus status) {
+    return of(Change.of(name, row, status), parentId, InodeRow.id(row));
   }
 
   /** The records for an entry that was looked up alone, and that no listing has shown. */
-  static List<JournalRecord> ofNew(AppliedView view, long parentId, String name) {
-    return of(view, Change.ofNew(name), parentId, 0);
+  static List<JournalRecord> ofNew(long parentId, String name) {
+    return of(Change.ofNew(name), parentId, 0);
   }
 
-  private static List<JournalRecord> of(AppliedView view, Change change, long parentId, long id) {
+  private static List<JournalRecord> of(Change change, long parentId, long id) {
     return switch (change) {
       case NONE -> List.of();
-      case ENTRY -> outdatedListing(view, parentId);
-      case MARKER -> outdatedSubtree(view, parentId, 0);
-      case DIRECTORY -> outdatedSubtree(view, id, 0);
+      case ENTRY -> outdatedListing(parentId);
+      case MARKER -> outdatedSubtree(parentId, 0);
+      case DIRECTORY -> outdatedSubtree(id, 0);
     };
   }
 
@@ -101,35 +100,23 @@ public final class EvidenceRule {
 
   /** Whether a new marker in this directory may end files that a sync has already passed. */
   public static boolean mayEndFiles(AppliedView view, long directoryId) {
-    return view.hasTotals() && view.totals(directoryId).incompleteFiles() > 0;
+    return view.totals(directoryId).incompleteFiles() > 0;
   }
 
-  /** Empty if the cluster's format level has no evidence. */
-  public static List<JournalRecord> outdatedListing(AppliedView view, long directoryId) {
-    return outdatedListing(view, directoryId, 0);
+  public static List<JournalRecord> outdatedListing(long directoryId) {
+    return outdatedListing(directoryId, 0);
   }
 
   /** Overrides only the listings before this state index, as in {@link #outdatedSubtree}. */
-  public static List<JournalRecord> outdatedListing(
-      AppliedView view, long directoryId, long index) {
-    return mark(view, PutSyncMark.Depth.OUTDATED_LISTING, directoryId, index);
+  public static List<JournalRecord> outdatedListing(long directoryId, long index) {
+    return List.of(Records.mark(PutSyncMark.Depth.OUTDATED_LISTING, directoryId, 0, index));
   }
 
   /**
-   * Empty if the cluster's format level has no evidence.
-   *
    * @param index overrides the comparisons before this state index; 0 for all that begin before the
    *     record is applied
    */
-  public static List<JournalRecord> outdatedSubtree(
-      AppliedView view, long directoryId, long index) {
-    return mark(view, PutSyncMark.Depth.OUTDATED_SUBTREE, directoryId, index);
-  }
-
-  private static List<JournalRecord> mark(
-      AppliedView view, PutSyncMark.Depth depth, long directoryId, long index) {
-    return Invalidations.hasEvidence(view)
-        ? List.of(Records.mark(depth, directoryId, 0, index))
-        : List.of();
+  public static List<JournalRecord> outdatedSubtree(long directoryId, long index) {
+    return List.of(Records.mark(PutSyncMark.Depth.OUTDATED_SUBTREE, directoryId, 0, index));
   }
 }

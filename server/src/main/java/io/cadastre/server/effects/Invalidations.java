@@ -5,7 +5,6 @@ import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.DeleteInode;
 import io.cadastre.journal.record.proto.DetachSubtree;
@@ -27,7 +26,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * Plans the records that say where a store may differ from the namespace. The next read there
@@ -50,7 +48,6 @@ public final class Invalidations {
    */
   static List<JournalRecord> ofGivenUp(AppliedView view, List<JournalRecord> effect) {
     Set<Entry> entries = new LinkedHashSet<>();
-    Set<Long> directories = new TreeSet<>();
     for (JournalRecord record : effect) {
       switch (record.getKindCase()) {
         case CREATE_INODE ->
@@ -74,18 +71,16 @@ public final class Invalidations {
               new Entry(
                   record.getRenameInode().getToParentId(), record.getRenameInode().getToName()));
         }
-        case DETACH_SUBTREE -> {
-          entries.add(
-              new Entry(
-                  record.getDetachSubtree().getParentId(), record.getDetachSubtree().getName()));
-          directories.add(record.getDetachSubtree().getId());
-        }
+        case DETACH_SUBTREE ->
+            entries.add(
+                new Entry(
+                    record.getDetachSubtree().getParentId(), record.getDetachSubtree().getName()));
         default -> {
           // Policies and marks have no entry that could differ.
         }
       }
     }
-    return isFine(view) ? fine(view, entries) : coarse(view, entries, directories);
+    return withSubtrees(view, entries);
   }
 
   /**
@@ -119,16 +114,10 @@ public final class Invalidations {
   }
 
   private static JournalRecord entry(AppliedView view, long parentId, ByteString name) {
-    return isFine(view)
-        ? Records.invalidEntry(parentId, name.toByteArray(), next(view))
-        : subtree(view, parentId);
+    return Records.invalidEntry(parentId, name.toByteArray(), next(view));
   }
 
-  private static boolean isFine(AppliedView view) {
-    return view.formatLevel() >= FormatVersion.ENTRY_INVALIDATIONS;
-  }
-
-  private static List<JournalRecord> fine(AppliedView view, Set<Entry> entries) {
+  private static List<JournalRecord> withSubtrees(AppliedView view, Set<Entry> entries) {
     List<JournalRecord> records = new ArrayList<>();
     for (Entry entry : entries) {
       byte[] name = entry.name().toByteArray();
@@ -142,28 +131,18 @@ public final class Invalidations {
   }
 
   /**
-   * Invalidates whole subtrees, for a cluster whose members may not support finer invalidations.
-   */
-  private static List<JournalRecord> coarse(
-      AppliedView view, Set<Entry> entries, Set<Long> directories) {
-    entries.forEach(entry -> directories.add(entry.parentId()));
-    return directories.stream().map(id -> subtree(view, id)).toList();
-  }
-
-  /**
    * Precedes the delete or rename of a directory. If the store gets a new directory there before
    * the change is applied, its invalidations must not leave with the old one.
    *
    * @param index the state index before the store was accessed
    */
-  public static List<JournalRecord> ofLeaving(
-      AppliedView view, long parentId, String name, long index) {
-    return hasEvidence(view) ? List.of(Records.leaving(parentId, bytes(name), index)) : List.of();
+  public static List<JournalRecord> ofLeaving(long parentId, String name, long index) {
+    return List.of(Records.leaving(parentId, bytes(name), index));
   }
 
   /** Follows the creation or rename of a directory whose contents the marks above do not cover. */
-  public static List<JournalRecord> ofArrival(AppliedView view, long parentId, String name) {
-    return hasEvidence(view) ? List.of(Records.arrived(parentId, bytes(name))) : List.of();
+  public static List<JournalRecord> ofArrival(long parentId, String name) {
+    return List.of(Records.arrived(parentId, bytes(name)));
   }
 
   /**
@@ -191,9 +170,9 @@ public final class Invalidations {
     }
     if (contended) {
       // Without an index, this also overrides the syncs that run during the rename.
-      records.addAll(EvidenceRule.outdatedSubtree(view, directoryId, 0));
+      records.addAll(EvidenceRule.outdatedSubtree(directoryId, 0));
     } else if (above.outdated() > own.outdated()) {
-      records.addAll(EvidenceRule.outdatedSubtree(view, directoryId, above.outdated()));
+      records.addAll(EvidenceRule.outdatedSubtree(directoryId, above.outdated()));
     }
     return records;
   }
@@ -238,7 +217,7 @@ public final class Invalidations {
   }
 
   private static List<JournalRecord> ofDeleted(AppliedView view, long parentId, ByteString name) {
-    if (!view.hasTotals() || view.totals(parentId).incompleteFiles() == 0) {
+    if (view.totals(parentId).incompleteFiles() == 0) {
       return List.of();
     }
     byte[] row = view.get(Family.CHILDREN, KeyLayout.child(parentId, name.toByteArray()));
@@ -264,10 +243,10 @@ public final class Invalidations {
     }
     List<JournalRecord> records = new ArrayList<>();
     records.add(entry(view, mountPoint.parentId(), ByteString.copyFromUtf8(path.name())));
-    records.addAll(ofArrival(view, mountPoint.parentId(), path.name()));
+    records.addAll(ofArrival(mountPoint.parentId(), path.name()));
     mountPoint.directories().stream()
         .skip(outer.get().mount().path().depth())
-        .forEach(above -> records.addAll(EvidenceRule.outdatedListing(view, above.id())));
+        .forEach(above -> records.addAll(EvidenceRule.outdatedListing(above.id())));
     // A status ignores that evidence. Only a directory without other entries can have been kept.
     for (int depth = path.depth() - 1; depth > outer.get().mount().path().depth(); depth--) {
       long parentId = mountPoint.directories().get(depth - 1).id();
@@ -281,39 +260,30 @@ public final class Invalidations {
   }
 
   /** Follows the creation of directories that the store may have had before, with entries. */
-  static List<JournalRecord> ofAdopted(AppliedView view, List<JournalRecord> effect) {
+  static List<JournalRecord> ofAdopted(List<JournalRecord> effect) {
     return effect.stream()
         .filter(JournalRecord::hasCreateInode)
         .map(JournalRecord::getCreateInode)
         .filter(create -> InodeRow.isDirectory(create.getRow().toByteArray()))
         .flatMap(
-            create ->
-                ofArrival(view, create.getParentId(), create.getName().toStringUtf8()).stream())
+            create -> ofArrival(create.getParentId(), create.getName().toStringUtf8()).stream())
         .toList();
-  }
-
-  /** Whether the cluster's format level records arrivals and evidence. */
-  public static boolean hasEvidence(AppliedView view) {
-    return view.formatLevel() >= FormatVersion.SYNC_EVIDENCE;
   }
 
   private static byte[] bytes(String name) {
     return name.getBytes(StandardCharsets.UTF_8);
   }
 
-  /**
-   * Invalidates one file, whether it is known or not. Empty if its parent is missing, or if the
-   * cluster's format level can invalidate only whole subtrees.
-   */
+  /** Invalidates one file, whether it is known or not. Empty if its parent is missing. */
   public static List<JournalRecord> ofFile(AppliedView view, Resolution file) {
-    return isFine(view) && file.parentExists()
+    return file.parentExists()
         ? List.of(Records.invalidEntry(file.parentId(), name(file), next(view)))
         : List.of();
   }
 
   /** Clears {@link #ofFile}. The caller must look the file up after it has taken this view. */
   static List<JournalRecord> endOfFile(AppliedView view, Resolution file) {
-    return isFine(view) && file.parentExists()
+    return file.parentExists()
         ? List.of(Records.comparedEntry(file.parentId(), name(file), view.stateIndex()))
         : List.of();
   }
@@ -337,13 +307,8 @@ public final class Invalidations {
       byte[] name = path.component(i).getBytes(StandardCharsets.UTF_8);
       byte[] row = view.get(Family.CHILDREN, KeyLayout.child(directoryId, name));
       if (row == null || !InodeRow.isDirectory(row)) {
-        if (view.formatLevel() >= FormatVersion.NAME_INVALIDATIONS) {
-          // The caller holds no lock, so a sync may create a directory there first.
-          return Records.invalidPath(directoryId, name, next(view));
-        }
-        return isFine(view)
-            ? Records.invalidEntry(directoryId, name, next(view))
-            : subtree(view, directoryId);
+        // The caller holds no lock, so a sync may create a directory there first.
+        return Records.invalidPath(directoryId, name, next(view));
       }
       directoryId = InodeRow.id(row);
     }
@@ -351,11 +316,7 @@ public final class Invalidations {
   }
 
   private static JournalRecord subtree(AppliedView view, long directoryId) {
-    return Records.mark(
-        isFine(view) ? PutSyncMark.Depth.SUBTREE : PutSyncMark.Depth.INVALIDATED,
-        directoryId,
-        0,
-        next(view));
+    return Records.mark(PutSyncMark.Depth.SUBTREE, directoryId, 0, next(view));
   }
 
   private static long next(AppliedView view) {

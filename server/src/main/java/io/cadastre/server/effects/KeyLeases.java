@@ -6,7 +6,6 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.LeaseRows;
 import io.cadastre.journal.raft.JournalWriter;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PutKeyLease;
@@ -41,7 +40,6 @@ public final class KeyLeases {
   /** Whether apply records the changes of this mount's keys, which key marks and leases rely on. */
   public static boolean areChangesRecorded(AppliedView view, MountPoint mount) {
     return mount.isS3()
-        && view.formatLevel() >= FormatVersion.KEYS
         && view.mounts().byId(mount.mountId()).isPresent()
         && !view.storedMount(mount.mountId()).getPlaceRealm().isEmpty();
   }

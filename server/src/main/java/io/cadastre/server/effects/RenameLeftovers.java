@@ -48,10 +48,7 @@ final class RenameLeftovers {
     InodeBody.Builder body =
         InodeRow.body(row).toBuilder().setId(effects.ids().getAsLong()).setIncomplete(false);
     // The totals do not count hidden entries.
-    if (directory
-        && (!view.hasTotals()
-            || view.hasHidden()
-            || view.totals(rename.getId()).closedDirectories() > 0)) {
+    if (directory && (view.hasHidden() || view.totals(rename.getId()).closedDirectories() > 0)) {
       body.setMode(body.getMode() & OWNER_ONLY);
     }
     long now = effects.nowMillis();
@@ -62,7 +59,7 @@ final class RenameLeftovers {
     if (directory) {
       records.add(Invalidations.ofDirectory(view, body.getId()));
       // A recursive read whose sync began earlier must not show it as empty.
-      records.addAll(Invalidations.ofArrival(view, parentId, name));
+      records.addAll(Invalidations.ofArrival(parentId, name));
     }
     return records;
   }

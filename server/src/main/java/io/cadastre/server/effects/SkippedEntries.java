@@ -4,7 +4,6 @@ import io.cadastre.core.api.proto.ServedAt;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.SkippedRows;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PutSkipped;
@@ -24,15 +23,10 @@ import java.util.List;
 public final class SkippedEntries {
   private SkippedEntries() {}
 
-  /** Whether the cluster's format level records them. */
-  public static boolean areRecorded(AppliedView view) {
-    return view.formatLevel() >= FormatVersion.SKIPPED_ENTRIES;
-  }
-
   /** The record of a listing; empty if the cluster already has what it says. */
   public static List<JournalRecord> ofListing(AppliedView view, PutSkipped listing) {
     long id = listing.getDirectoryId();
-    if (!areRecorded(view) || (listing.getCount() == 0 && !view.hasSkipped())) {
+    if (listing.getCount() == 0 && !view.hasSkipped()) {
       return List.of();
     }
     byte[] directory = view.get(Family.DIRECTORIES, KeyLayout.id(id));

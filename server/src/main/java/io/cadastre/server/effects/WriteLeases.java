@@ -6,7 +6,6 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.WriteLease;
@@ -25,7 +24,7 @@ import java.util.TreeMap;
 /**
  * Plans and reads write leases, which enforce the upload rule: while a client uploads a key, every
  * access syncs that key, whatever marks exist. So the object appears even if its writer dies before
- * the commit. Below format level 7 there are no leases.
+ * the commit.
  */
 public final class WriteLeases {
   private static final long YOUNG_MILLIS = 60_000;
@@ -44,11 +43,7 @@ public final class WriteLeases {
     LeaseWriters.checkMayJoin(view, file, writer);
     RetainedAttributes.checkUpload(view, file, writer);
     List<JournalRecord> records = new ArrayList<>(Invalidations.ofFile(view, file));
-    if (view.formatLevel() >= FormatVersion.LEASE_WRITERS) {
-      records.add(Records.beginUpload(file.path(), writer.user(), mode));
-    } else if (view.formatLevel() >= FormatVersion.WRITE_LEASES) {
-      records.add(Records.writeLease(WriteLease.Step.BEGIN, file.path(), ""));
-    }
+    records.add(Records.beginUpload(file.path(), writer.user(), mode));
     return records;
   }
 

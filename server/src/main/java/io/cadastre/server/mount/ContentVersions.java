@@ -7,7 +7,6 @@ import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.ufs.spi.UfsStatus;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.nio.charset.StandardCharsets;
@@ -59,10 +58,9 @@ public record ContentVersions(MountedFileSystems stores) {
    *
    * @param storePath before the rename
    */
-  public InodeBody kept(AppliedView view, MountPoint mount, String storePath, byte[] row) {
+  public InodeBody kept(MountPoint mount, String storePath, byte[] row) {
     InodeBody body = InodeRow.body(row);
-    return view.formatLevel() < FormatVersion.CONTENT_VERSIONS
-            || body.getKind() != InodeKind.FILE
+    return body.getKind() != InodeKind.FILE
             || body.getIncomplete()
             || content(mount, body).isPresent()
         ? body
@@ -78,11 +76,11 @@ public record ContentVersions(MountedFileSystems stores) {
    */
   public InodeBody updated(
       AppliedView view, NamespacePath path, byte[] row, InodeBody merged, UfsStatus status) {
-    if (status.contentId().isEmpty() || view.formatLevel() < FormatVersion.CONTENT_VERSIONS) {
+    if (status.contentId().isEmpty()) {
       return merged;
     }
     InodeBody known = InodeRow.body(row);
-    InodeBody.Builder body = withContentId(view, merged, status).toBuilder().clearContentVersion();
+    InodeBody.Builder body = withContentId(merged, status).toBuilder().clearContentVersion();
     return hasSameContents(known, status)
         ? body.setContentVersion(of(view, path, known, InodeRow.mtimeMillis(row))).build()
         : body.build();
@@ -107,8 +105,8 @@ public record ContentVersions(MountedFileSystems stores) {
   }
 
   /** Records the store's content id, if it has one. */
-  public static InodeBody withContentId(AppliedView view, InodeBody body, UfsStatus status) {
-    return status.contentId().isEmpty() || view.formatLevel() < FormatVersion.CONTENT_IDS
+  public static InodeBody withContentId(InodeBody body, UfsStatus status) {
+    return status.contentId().isEmpty()
         ? body
         : body.toBuilder().setContentId(contentId(status)).build();
   }

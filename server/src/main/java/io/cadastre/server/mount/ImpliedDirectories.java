@@ -4,7 +4,6 @@ import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
@@ -26,17 +25,10 @@ public final class ImpliedDirectories {
 
   private ImpliedDirectories() {}
 
-  /** Whether the cluster may leave out or delete the markers of this mount. */
-  public static boolean areAllowed(AppliedView view, MountPoint mount) {
-    return mount.isS3()
-        && view.formatLevel() >= FormatVersion.IMPLIED_DIRECTORIES
-        && view.hasTotals();
-  }
-
   /** Whether an upload is open below a directory that has no complete file. */
   public static boolean awaitsUpload(
       AppliedView view, MountPoint mount, NamespacePath path, long id) {
-    return areAllowed(view, mount)
+    return mount.isS3()
         && !holdsFile(view, id)
         && (view.totals(id).incompleteFiles() > 0
             || (view.leaseCount() > 0
@@ -78,7 +70,7 @@ public final class ImpliedDirectories {
    */
   public static List<Directory> above(AppliedView view, NamespacePath path) {
     Optional<MountPoint> mount =
-        view.mounts().resolve(path).map(on -> on.mount()).filter(on -> areAllowed(view, on));
+        view.mounts().resolve(path).map(on -> on.mount()).filter(MountPoint::isS3);
     List<Directory> directories = new ArrayList<>();
     long parentId = InodeRow.ROOT_ID;
     for (int depth = 1; mount.isPresent() && depth < path.depth(); depth++) {

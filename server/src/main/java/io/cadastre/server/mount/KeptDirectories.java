@@ -7,7 +7,6 @@ import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.HiddenRows;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.store.DirectoryRow;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
@@ -26,18 +25,15 @@ public final class KeptDirectories {
   private KeptDirectories() {}
 
   /** Records that a user has chosen the ownership, if this is an entry of a bucket. */
-  public static InodeBody chosen(
-      AppliedView view, Optional<MountResolution> mount, InodeBody body) {
-    return view.formatLevel() >= FormatVersion.KEPT_DIRECTORIES
-            && mount.filter(on -> on.mount().isBucket()).isPresent()
+  public static InodeBody chosen(Optional<MountResolution> mount, InodeBody body) {
+    return mount.filter(on -> on.mount().isBucket()).isPresent()
         ? body.toBuilder().setOwnershipSet(true).build()
         : body;
   }
 
   /** Most clients send a mode with every new directory, so only a private one counts as chosen. */
-  public static InodeBody created(
-      AppliedView view, Optional<MountResolution> mount, InodeBody body) {
-    return (body.getMode() & OTHERS) == 0 ? chosen(view, mount, body) : body;
+  public static InodeBody created(Optional<MountResolution> mount, InodeBody body) {
+    return (body.getMode() & OTHERS) == 0 ? chosen(mount, body) : body;
   }
 
   /** Whether an entry is such a directory, or is above one. Hidden directories count too. */
@@ -57,7 +53,7 @@ public final class KeptDirectories {
     if (!HiddenRows.visit(view, body.getId(), "", (name, hidden) -> !holdsOne(view, own, hidden))) {
       return true;
     }
-    if (view.hasTotals() && view.totals(body.getId()).directories() == 0) {
+    if (view.totals(body.getId()).directories() == 0) {
       return false;
     }
     try (RowCursor rows = view.children(body.getId())) {

@@ -8,7 +8,6 @@ import io.cadastre.core.mount.MountOption;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.time.TimeSource;
-import io.cadastre.ufs.decorate.AclGateUnderFileSystem;
 import io.cadastre.ufs.decorate.BreakerSettings;
 import io.cadastre.ufs.decorate.BreakerUnderFileSystem;
 import io.cadastre.ufs.decorate.CountingUnderFileSystem;
@@ -42,7 +41,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
@@ -97,7 +95,6 @@ public final class MountedFileSystems implements AutoCloseable {
   private final Settings settings;
   private final AtomicLong sortBytes = new AtomicLong();
   private final StoreObserver observer;
-  private final BooleanSupplier holdsAcls;
   private final BiConsumer<MountPoint, RequestCause> sent;
   private final Map<Long, Slot> slots = new ConcurrentHashMap<>();
   private volatile boolean closed;
@@ -128,21 +125,18 @@ public final class MountedFileSystems implements AutoCloseable {
 
   /**
    * @param observer notified of mounted stores and of each request to them
-   * @param holdsAcls whether the cluster's format level allows ACLs in inodes
    * @param sent called for each request to the store of a mount
    */
   public MountedFileSystems(
       UnderFileSystems registry,
       Settings settings,
       StoreObserver observer,
-      BooleanSupplier holdsAcls,
       BiConsumer<MountPoint, RequestCause> sent) {
     this.sent = sent;
     this.registry = registry;
     this.secretOptions = registry.secretOptions();
     this.settings = settings;
     this.observer = observer;
-    this.holdsAcls = holdsAcls;
   }
 
   /**
@@ -379,10 +373,9 @@ public final class MountedFileSystems implements AutoCloseable {
       Consumer<RequestCause> listener) {
     try {
       UnderFileSystem store = registry.open(uri, settings(resolved).withSent(listener));
-      if (store.requests() == StoreRequests.NONE) {
-        store = new CountingUnderFileSystem(store, listener);
-      }
-      return holdsAcls.getAsBoolean() ? store : new AclGateUnderFileSystem(store, holdsAcls);
+      return store.requests() == StoreRequests.NONE
+          ? new CountingUnderFileSystem(store, listener)
+          : store;
     } catch (MetadataException e) {
       throw SecretOptions.explained(e, options);
     }

@@ -168,9 +168,8 @@ public final class NameStates {
      */
     public boolean provesKey(String name, byte[] row) {
       if (InodeRow.isDirectory(row)) {
-        TotalsRow below = view.hasTotals() ? view.totals(InodeRow.id(row)) : null;
-        if (below == null
-            || below.incompleteFiles() > 0
+        TotalsRow below = view.totals(InodeRow.id(row));
+        if (below.incompleteFiles() > 0
             || (below.directories() > 0
                 && below.directories() + below.files() > MAX_SEARCHED_ENTRIES)) {
           return false;

@@ -13,7 +13,6 @@ import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.server.access.PathResolver;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.admission.User;
@@ -252,9 +251,6 @@ final class KeyReads {
     }
 
     private Optional<KeyPage.Outcome> obstacle(AppliedView view, KeyPath prefix) {
-      if (view.formatLevel() < FormatVersion.KEYS) {
-        return Optional.of(KeyPage.Outcome.FORMAT_LEVEL);
-      }
       if (!KeyWalk.supports(request) || prefix.rest().contains("/")) {
         return Optional.of(KeyPage.Outcome.REQUEST);
       }

@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
@@ -148,8 +149,12 @@ public final class MountStates {
     }
   }
 
-  /** Publishes a mount's size and its number of sync sources. */
-  public void publish(Metrics metrics, Supplier<AppliedView> views, NamespacePath path) {
+  /** Publishes a mount's size and its number of sync sources, which are 0 before a migration. */
+  public void publish(
+      Metrics metrics,
+      Supplier<AppliedView> views,
+      Predicate<AppliedView> needsMigration,
+      NamespacePath path) {
     Caller system = Caller.system("metrics");
     BiConsumer<MetricName, ToLongFunction<AppliedView>> gauge =
         (name, value) ->
@@ -157,7 +162,7 @@ public final class MountStates {
                 name,
                 () -> {
                   try (AppliedView view = views.get()) {
-                    return value.applyAsLong(view);
+                    return needsMigration.test(view) ? 0 : value.applyAsLong(view);
                   }
                 },
                 path.toString());

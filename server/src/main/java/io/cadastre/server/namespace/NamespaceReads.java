@@ -255,12 +255,7 @@ public final class NamespaceReads {
 
   /** Opens a listing, which the caller must close. Called on a thread of the scan pool. */
   CompletableFuture<Listing> list(
-      ListRequest wanted, Caller caller, long arrivalNanos, long deadlineNanos) {
-    // Until the totals are complete the client counts each directory, which syncs the subtree.
-    ListRequest request =
-        wanted.getTotals() && !replica.hasTotals()
-            ? wanted.toBuilder().clearTotals().build()
-            : wanted;
+      ListRequest request, Caller caller, long arrivalNanos, long deadlineNanos) {
     NamespacePath path = NamespacePath.of(request.getPath());
     Recency recency = Recency.of(request);
     ReadNeed need =

@@ -80,7 +80,7 @@ final class StoreDifference {
       for (NamespacePath place : places) {
         rules
             .directoryId(view, place)
-            .ifPresent(id -> records.addAll(EvidenceRule.outdatedListing(view, id)));
+            .ifPresent(id -> records.addAll(EvidenceRule.outdatedListing(id)));
       }
     }
     CompletableFuture<?> done = append(records);
@@ -94,7 +94,7 @@ final class StoreDifference {
   CompletableFuture<?> recordBelow(CallContext call, NamespacePath top) {
     Optional<List<JournalRecord>> marks;
     try (AppliedView view = leadership.view()) {
-      marks = rules.directoryId(view, top).map(id -> EvidenceRule.outdatedSubtree(view, id, 0));
+      marks = rules.directoryId(view, top).map(id -> EvidenceRule.outdatedSubtree(id, 0));
     }
     return marks.isEmpty()
         ? compare(top)

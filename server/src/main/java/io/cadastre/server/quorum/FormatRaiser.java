@@ -5,8 +5,7 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.FormatVersion;
-import io.cadastre.journal.record.proto.JournalRecord;
-import io.cadastre.journal.record.proto.SetFormatLevel;
+import io.cadastre.journal.record.Records;
 import io.cadastre.server.transaction.LeaderTask;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.MetadataExceptions;
@@ -28,10 +27,7 @@ import org.slf4j.LoggerFactory;
  * be a second upgrade after a downgrade, begins it again.
  */
 public final class FormatRaiser implements LeaderTask {
-  public static final Duration DELAY = Duration.ofDays(1);
-
-  /** Levels up to this one are raised without the delay, as their own releases do. */
-  private static final int LAST_PROMPT_LEVEL = 13;
+  private static final Duration DELAY = Duration.ofDays(1);
 
   private static final Logger LOG = LoggerFactory.getLogger(FormatRaiser.class);
   private static final long PERIOD_MILLIS = 10_000;
@@ -40,17 +36,14 @@ public final class FormatRaiser implements LeaderTask {
   private final Supplier<Leadership> leader;
   private final MemberFormats formats;
   private final boolean enabled;
-  private final Duration delay;
 
   /**
    * @param leader fails with NOT_LEADER on a follower
    */
-  public FormatRaiser(
-      Supplier<Leadership> leader, MemberFormats formats, boolean enabled, Duration delay) {
+  public FormatRaiser(Supplier<Leadership> leader, MemberFormats formats, boolean enabled) {
     this.leader = leader;
     this.formats = formats;
     this.enabled = enabled;
-    this.delay = delay;
   }
 
   @Override
@@ -64,14 +57,14 @@ public final class FormatRaiser implements LeaderTask {
       return DONE_MILLIS;
     }
     MemberFormats.Support all = formats.support();
-    raise(
-        leadership,
-        remainingMillis(all) == 0 ? all.level() : Math.min(all.level(), LAST_PROMPT_LEVEL));
+    if (remainingMillis(all) == 0) {
+      raise(leadership, all.level());
+    }
     return PERIOD_MILLIS;
   }
 
-  private long remainingMillis(MemberFormats.Support all) {
-    return Math.max(0, delay.toMillis() - all.uptimeMillis());
+  private static long remainingMillis(MemberFormats.Support all) {
+    return Math.max(0, DELAY.toMillis() - all.uptimeMillis());
   }
 
   /**
@@ -92,7 +85,7 @@ public final class FormatRaiser implements LeaderTask {
             all -> {
               status.setObstacle(obstacle(all));
               if (status.getObstacle().isEmpty()) {
-                status.setRaiseInMillis(level < LAST_PROMPT_LEVEL ? 0 : remainingMillis(all));
+                status.setRaiseInMillis(remainingMillis(all));
               }
               return status.build();
             });
@@ -137,12 +130,8 @@ public final class FormatRaiser implements LeaderTask {
     if (target <= level) {
       return;
     }
-    JournalRecord record =
-        JournalRecord.newBuilder()
-            .setSetFormatLevel(SetFormatLevel.newBuilder().setLevel(target))
-            .build();
     try {
-      leadership.append(List.of(record)).get();
+      leadership.append(List.of(Records.setFormatLevel(target))).get();
     } catch (ExecutionException e) {
       throw MetadataExceptions.unwrap(e);
     }

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
 import java.util.function.LongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,20 +33,30 @@ public final class MasterRole implements LeadershipListener, LeadershipSource {
   static final int MAX_WAITING = 4_096;
 
   private volatile LongFunction<Leadership> opener;
+  private volatile BiConsumer<Leadership, Runnable> migration;
   private volatile List<LeaderTask> tasks = List.of();
   private volatile JournalMember journal;
   private volatile Leadership current;
   private final LongAdder leaderChanges = new LongAdder();
   private final Set<CompletableFuture<Void>> waiting = ConcurrentHashMap.newKeySet();
   private String lastLeader = "";
+
+  // Guarded by this. A leadership is opened before the migration, and is current after it.
+  private Leadership opened;
   private LeaderTasks running;
 
-  /** Wires what needs the journal, which needs this first. Before the journal is started. */
+  /**
+   * Wires what needs the journal, which needs this first. Before the journal is started.
+   *
+   * @param leaderMigration runs its second argument, on any thread, once the leader may serve
+   */
   public void wire(
       LongFunction<Leadership> leadershipOpener,
+      BiConsumer<Leadership, Runnable> leaderMigration,
       List<LeaderTask> leaderTasks,
       JournalMember raftJournal) {
     opener = leadershipOpener;
+    migration = leaderMigration;
     tasks = List.copyOf(leaderTasks);
     journal = raftJournal;
   }
@@ -54,23 +65,39 @@ public final class MasterRole implements LeadershipListener, LeadershipSource {
   public void leading(long term) {
     long start = System.nanoTime();
     Leadership leadership = opener.apply(term);
-    // Before the tasks start: the first backup asks for the current leadership immediately.
-    current = leadership;
-    running = new LeaderTasks(leadership, tasks);
+    synchronized (this) {
+      opened = leadership;
+    }
+    migration.accept(leadership, () -> serve(leadership, start));
+  }
+
+  private void serve(Leadership leadership, long startNanos) {
+    synchronized (this) {
+      if (opened != leadership) {
+        return;
+      }
+      // Before the tasks start: the first backup asks for the current leadership immediately.
+      current = leadership;
+      running = new LeaderTasks(leadership, tasks);
+    }
     wake();
     LOG.info(
         "This master is the leader in term {} (accepting writes after {} ms)",
-        term,
-        (System.nanoTime() - start) / 1_000_000);
+        leadership.term(),
+        (System.nanoTime() - startNanos) / 1_000_000);
   }
 
   @Override
   public void notLeading() {
-    Leadership ended = current;
-    current = null;
-    if (running != null) {
-      running.close();
-      running = null;
+    Leadership ended;
+    synchronized (this) {
+      ended = opened;
+      opened = null;
+      current = null;
+      if (running != null) {
+        running.close();
+        running = null;
+      }
     }
     if (ended != null) {
       ended.close();

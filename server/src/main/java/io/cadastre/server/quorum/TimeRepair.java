@@ -7,7 +7,6 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.time.ClockOffset;
 import io.cadastre.journal.raft.Journal;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.MetadataExceptions;
@@ -50,7 +49,7 @@ public final class TimeRepair {
   /**
    * Blocks until the repair is journaled, but not until the next leader serves.
    *
-   * @throws MetadataException INVALID_ARGUMENT if the caller's clock disagrees; UNSUPPORTED
+   * @throws MetadataException INVALID_ARGUMENT if the caller's clock disagrees
    */
   public RepairTimeResult run(RepairTimeRequest request) {
     Leadership leadership = role.require();
@@ -58,12 +57,8 @@ public final class TimeRepair {
     long wallMillis = leadership.clock().wallMillis();
     requireAgreement(request.getCallerMillis(), wallMillis, clusterMillis);
     boolean wrong = leadership.operations().isWrong(clusterMillis, wallMillis);
-    boolean ahead = wrong && clusterMillis > wallMillis;
-    if (ahead) {
-      requireFormatLevel();
-    }
     if (wrong && !request.getPreview()) {
-      if (ahead) {
+      if (clusterMillis > wallMillis) {
         setBack(leadership, wallMillis);
       }
       LOG.warn("Setting cluster time from {} to {}", Json.utc(clusterMillis), Json.utc(wallMillis));
@@ -89,18 +84,6 @@ public final class TimeRepair {
           .with("cluster time", Json.utc(clusterMillis))
           .with("leader's clock", Json.utc(wallMillis))
           .with("caller's clock", Json.utc(callerMillis));
-    }
-  }
-
-  private void requireFormatLevel() {
-    long level = journal.engine().formatLevel();
-    if (level < FormatVersion.TIME_REPAIRS) {
-      throw new MetadataException(
-              ErrorCode.UNSUPPORTED,
-              "Setting cluster time back needs format level "
-                  + FormatVersion.TIME_REPAIRS
-                  + ". Upgrade all masters, and run `cadastre quorum finalize-upgrade`")
-          .with("format level", level);
     }
   }
 

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -37,6 +38,7 @@ public final class ReplicaReads {
 
   private final Supplier<Leadership> leading;
   private final ApplyEngine engine;
+  private final Predicate<AppliedView> needsMigration;
   private final ReadGate gate;
   private final SyncService sync;
   private final ReadBarriers barriers;
@@ -52,6 +54,7 @@ public final class ReplicaReads {
   public ReplicaReads(
       Supplier<Leadership> leading,
       ApplyEngine engine,
+      Predicate<AppliedView> needsMigration,
       ReadGate gate,
       SyncService sync,
       ReadBarriers barriers,
@@ -60,6 +63,7 @@ public final class ReplicaReads {
       long mostWaitMillis) {
     this.leading = leading;
     this.engine = engine;
+    this.needsMigration = needsMigration;
     this.gate = gate;
     this.sync = sync;
     this.barriers = barriers;
@@ -70,7 +74,7 @@ public final class ReplicaReads {
 
   /** Returns a view for a read that has its {@link ReadPass}. The caller must close it. */
   public AppliedView view(Recency recency) {
-    AppliedView view = engine.view();
+    AppliedView view = newestView();
     try {
       if (view.clusterId().isEmpty()) {
         throw new MetadataException(
@@ -99,16 +103,21 @@ public final class ReplicaReads {
     }
   }
 
-  /** Returns a view of whatever state this master has. The caller must close it. */
+  /**
+   * Returns a view of this master's newest state, however old that is. The caller must close it.
+   *
+   * @throws MetadataException UNAVAILABLE if the state is from an older release
+   */
   public AppliedView newestView() {
-    return engine.view();
-  }
-
-  /** Whether this master's directories have totals yet. */
-  public boolean hasTotals() {
-    try (AppliedView view = engine.view()) {
-      return view.hasTotals();
+    AppliedView view = engine.view();
+    if (needsMigration.test(view)) {
+      view.close();
+      throw new MetadataException(
+          ErrorCode.UNAVAILABLE,
+          "This master serves no reads until the cluster has migrated the data of an older release;"
+              + " `cadastre report --master NAME` shows the state of each master");
     }
+    return view;
   }
 
   /**
@@ -230,14 +239,14 @@ public final class ReplicaReads {
     if (leadership == null) {
       return !verdict(need).isFresh();
     }
-    try (AppliedView view = engine.view()) {
+    try (AppliedView view = newestView()) {
       long now = leadership.clock().millis();
       return !sync.freshness(leadership).check(view, need.query(), now).isFresh();
     }
   }
 
   private Verdict verdict(ReadNeed need) {
-    try (AppliedView view = engine.view()) {
+    try (AppliedView view = newestView()) {
       long now = barriers.clusterMillis(view.clusterMillis());
       return need.query().pattern() == null
           ? sync.check(view, need.user(), need.query(), now)
@@ -276,7 +285,7 @@ public final class ReplicaReads {
 
   private Verdict checked(ReadNeed need, CompareResponse answer) {
     if (answer.getAncestorsCount() > 0) {
-      try (AppliedView view = engine.view()) {
+      try (AppliedView view = newestView()) {
         sync.ancestors().learn(view, need.path(), answer.getAncestorsList());
       }
     }

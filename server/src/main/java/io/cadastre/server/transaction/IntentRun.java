@@ -82,9 +82,6 @@ final class IntentRun {
       // An open intent would hold these locks, so this cannot happen, and must not be journaled.
       OpenIntents.checkNotOpen(view, call.operationId());
       records = new ArrayList<>(Effects.planned(view, builder, planned.records()));
-      if (view.formatLevel() >= FormatVersion.INTENT_USERS) {
-        builder.setUser(call.caller().user());
-      }
       if (view.formatLevel() < FormatVersion.REPEATED_CHANGES) {
         builder.clearRepeatable().clearMarker();
       }
@@ -95,6 +92,7 @@ final class IntentRun {
         builder
             .setClient(client)
             .setSequence(sequence)
+            .setUser(call.caller().user())
             .setEffect(Transactions.planned(call, records, planned.done()))
             .setOpenedMillis(leadership.clock().millis())
             .build();

@@ -10,8 +10,8 @@ import java.util.concurrent.locks.LockSupport;
  * What a store change may use while it runs, under its locks, in one term. Thread-safe.
  *
  * @param callerDeadlineNanos {@link System#nanoTime()} at which the caller stops waiting
- * @param user the user in the change's intent; empty if the store is only read, and below format
- *     level 8
+ * @param user the user in the change's intent; empty if the store is only read, or if an older
+ *     release has opened the intent
  */
 public record StoreCall(Leadership leadership, long callerDeadlineNanos, String user) {
   private static final long LEASE_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);

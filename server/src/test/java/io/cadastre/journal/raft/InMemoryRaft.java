@@ -189,7 +189,7 @@ final class InMemoryRaft {
     }
     CompletableFuture<Void> outcome = new CompletableFuture<>();
     submitted.put(last() + 1, new Submitted(pending, outcome));
-    append(EntryCodec.encode(pending.entry(), engine.formatLevel()));
+    append(EntryCodec.encode(pending.entry()));
     return outcome;
   }
 

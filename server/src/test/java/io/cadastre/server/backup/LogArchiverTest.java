@@ -11,7 +11,6 @@ import io.cadastre.journal.backup.Era;
 import io.cadastre.journal.backup.LogArchive;
 import io.cadastre.journal.backup.LogFile;
 import io.cadastre.journal.backup.LogRun;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.ArchivedEntry;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.spi.UfsException;
@@ -108,7 +107,6 @@ class LogArchiverTest {
         LogArchiver first = archiver(repositories, group, master);
         LogArchiver second = archiver(repositories, group, master)) {
       master.client().createDirectory("/first");
-      await().until(() -> master.raft().engine().formatLevel() == FormatVersion.LEVEL);
       first.runOnce(master.leadership());
       long hole = archive.newest().orElseThrow().last() + 1;
       grow(master, 5);

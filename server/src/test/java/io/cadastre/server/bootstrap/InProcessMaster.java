@@ -18,7 +18,6 @@ import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.journal.raft.RaftJournal;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
-import io.cadastre.journal.record.proto.ArchivedEntry;
 import io.cadastre.journal.record.proto.JournalEntry;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PlannedOperation;
@@ -27,8 +26,6 @@ import io.cadastre.server.cache.SubdirectoryIndex;
 import io.cadastre.server.http.Health;
 import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.ufs.spi.UnderFileSystems;
-import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,38 +58,27 @@ public final class InProcessMaster {
    */
   public static InProcessMaster start(
       Map<String, String> settings, FatalHandler fatal, PlantedBug bug) {
-    return start(settings, fatal, bug, FormatVersion.LEVEL);
+    return start(settings, fatal, bug.parts());
   }
 
-  /** As above, announcing this format level as the newest one that it reads. */
+  /** As above, with its Raft log in memory. */
   public static InProcessMaster start(
-      Map<String, String> settings, FatalHandler fatal, PlantedBug bug, int formatLevel) {
-    return start(settings, fatal, bug.parts().withFormatLevel(formatLevel));
+      Map<String, String> settings, FatalHandler fatal, PlantedBug bug, InMemoryGroup log) {
+    return start(settings, fatal, bug.parts().withJournals(new InMemoryJournals(log)));
   }
 
-  /** As above, with its Raft log in memory. An upgrade reaches the new level without a delay. */
-  public static InProcessMaster start(
-      Map<String, String> settings,
-      FatalHandler fatal,
-      PlantedBug bug,
-      InMemoryGroup log,
-      int formatLevel) {
-    MasterParts parts =
-        bug.parts().withJournals(new InMemoryJournals(log)).withFormatDelay(Duration.ZERO);
-    return start(settings, fatal, parts.withFormatLevel(formatLevel));
-  }
-
-  /** Starts a master with the clock and the disk of this host. */
+  /** Starts a master that serves these format levels, with the clock and the disk of this host. */
   public static InProcessMaster start(
       Map<String, String> settings,
       FatalHandler fatal,
       PlantedBug bug,
+      int migrationLevel,
       int formatLevel,
       TestHost host) {
     return start(
         settings,
         fatal,
-        bug.parts().withFormatLevel(formatLevel).withClusterTime(host),
+        bug.parts().withFormatLevels(migrationLevel, formatLevel).withClusterTime(host),
         host::diskSpace);
   }
 
@@ -153,11 +139,6 @@ public final class InProcessMaster {
   /** First entry that its log still has. */
   public long logStart() {
     return lifecycle.current().journal().logStartIndex();
-  }
-
-  /** The entries that it has applied; its log must be complete. */
-  List<ArchivedEntry> appliedEntries() throws IOException {
-    return lifecycle.current().journal().applied(0, Long.MAX_VALUE);
   }
 
   /** Has another one elected, if this one leads; does not wait. */

@@ -16,6 +16,7 @@ import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PlannedOperation;
 import io.cadastre.server.admission.BackPressure;
 import io.cadastre.server.cache.CheckedBlocks;
+import io.cadastre.server.http.Health;
 import io.cadastre.server.replica.ReplicaReads;
 import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.server.transaction.Leadership;
@@ -43,10 +44,11 @@ public final class MasterInside {
       LongSupplier diskSpace,
       TimeSource time,
       Optional<InMemoryGroup> log,
+      int migrationLevel,
       int formatLevel) {
     MasterParts parts =
         MasterParts.DEFAULT
-            .withFormatLevel(formatLevel)
+            .withFormatLevels(migrationLevel, formatLevel)
             .withClusterTime(time)
             .withJournals(log.<Journals>map(InMemoryJournals::new).orElse(Journals.RATIS));
     return new MasterServer(
@@ -92,6 +94,10 @@ public final class MasterInside {
   /** Its replicated journal. */
   public static JournalMember raft(MasterServer master) {
     return master.journal();
+  }
+
+  public static Health health(MasterServer master) {
+    return master.health();
   }
 
   /** Null if it does not lead. */

@@ -3,7 +3,6 @@ package io.cadastre.server.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.journal.backup.Progress;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.tools.JournalRestore;
 import io.cadastre.server.badinput.Said;
 import io.cadastre.server.badinput.Shell;
@@ -88,22 +87,6 @@ class ReadOnlyCommandsTest {
 
     run("read-only", "on");
     shell.run("read-only", "off", "--user", "alice").refuses(3, "read-only switch");
-  }
-
-  /**
-   * Covers {@code read-only on} before all masters are upgraded. The error is UNSUPPORTED. The
-   * error says that the cluster is still writable. The exit code is 2.
-   */
-  @Test
-  @Tag("bad-input:readonly.level")
-  void aClusterAtAnOlderFormatLevelStaysWritable() {
-    master.withInMemoryJournal().withFormatLevel(FormatVersion.READ_ONLY_SWITCH - 1);
-    start();
-
-    shell.run("read-only", "on").refuses(2, "still writable", "Upgrade all masters");
-
-    assertThat(run("read-only", "off")).contains("was already writable");
-    run("fs", "mkdir", "/a");
   }
 
   @Test

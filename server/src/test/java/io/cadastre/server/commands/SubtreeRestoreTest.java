@@ -523,18 +523,15 @@ class SubtreeRestoreTest {
   }
 
   /**
-   * Covers {@code --path} with a backup of another cluster, or while some masters run an older
-   * release. The error suggests {@code --other-cluster}, or says to upgrade all masters. The exit
-   * code is 2.
+   * Covers {@code --path} with a backup of another cluster. The error suggests {@code
+   * --other-cluster}. The exit code is 2.
    */
   @Test
   @Tag("bad-input:restore.cluster")
-  void anotherClusterNeedsAnOptionAndAllMastersMustBeUpgraded() {
+  void anotherClusterNeedsAnOption() {
     files("/t/f");
     backUp();
 
-    use(TestMaster.in(directory.resolve("old")).withFormatLevel(4));
-    restore("/t", "/t", "--other-cluster").refuses(2, "too old");
     use(TestMaster.in(directory.resolve("other")));
     restore("/t", "/t").refuses(2, "--other-cluster");
     restore("/t", "/t", "--other-cluster").succeeds();

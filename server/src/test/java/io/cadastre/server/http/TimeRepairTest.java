@@ -11,7 +11,6 @@ import io.cadastre.client.MountOptions;
 import io.cadastre.client.ReadOptions;
 import io.cadastre.core.api.proto.ReportLine;
 import io.cadastre.core.config.ReadFrom;
-import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.path.NamespacePath;
@@ -24,7 +23,6 @@ import io.cadastre.journal.backup.RecoveryWindow;
 import io.cadastre.journal.backup.Repository;
 import io.cadastre.journal.backup.RestorePlan;
 import io.cadastre.journal.backup.RestorePoint;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.ExpireOperations;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.store.Family;
@@ -253,23 +251,6 @@ class TimeRepairTest {
     client.readOnly().turnOff();
     client.createDirectory("/d");
     assertIsNow(client.getStatus("/d").value().getMtimeMillis());
-  }
-
-  @Test
-  void anEarlierFormatLevelCannotGoBack() {
-    master.withFormatLevel(FormatVersion.TIME_REPAIRS - 1);
-    elect(YEAR);
-    clock.correct();
-    assertThatThrownBy(() -> client.admin().previewTimeRepair())
-        .isInstanceOfSatisfying(
-            MetadataException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
-
-    master.withFormatLevel(FormatVersion.LEVEL).restart();
-    assertThatThrownBy(() -> client.admin().previewTimeRepair())
-        .hasMessageContaining("cadastre quorum finalize-upgrade");
-    client.admin().finalizeUpgrade();
-    repair();
-    client.createDirectory("/d");
   }
 
   @Test

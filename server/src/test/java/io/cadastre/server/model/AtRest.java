@@ -3,7 +3,6 @@ package io.cadastre.server.model;
 import io.cadastre.core.api.proto.CheckStateResult;
 import io.cadastre.core.api.proto.ReportLine;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.testing.TotalsWalk;
 import io.cadastre.server.model.Invariants.Invariant;
 import io.cadastre.ufs.spi.UfsStatus;
@@ -11,11 +10,9 @@ import io.cadastre.ufs.testing.MemoryStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /** Looks at everything between two steps. Used by the run's thread. */
 final class AtRest {
-  private static final long POLL_NANOS = 500_000_000;
 
   private final World world;
   private final Faults faults;
@@ -75,28 +72,11 @@ final class AtRest {
     }
   }
 
-  /** Every run ends with correct totals, even if it began at an earlier format level. */
-  void awaitTotals() {
-    long giveUp = System.nanoTime() + World.PATIENCE_NANOS;
-    while (!checkTotals()) {
-      world.invariants.check(
-          Invariant.TOTALS, System.nanoTime() - giveUp < 0, "the count did not finish");
-      world.scheduler.sleep(POLL_NANOS);
-    }
-  }
-
-  /** Checks the leader, because the replicas are equal. Returns whether it has totals. */
-  private boolean checkTotals() {
-    Optional<List<String>> wrong =
-        world.cluster.askLeader(master -> master.look(AtRest::wrongTotals).flatMap(found -> found));
-    wrong.ifPresent(
-        found -> world.invariants.check(Invariant.TOTALS, found.isEmpty(), found.toString()));
-    return wrong.isPresent();
-  }
-
-  /** Empty until a cluster that began at an earlier format level has its totals. */
-  private static Optional<List<String>> wrongTotals(AppliedView view) {
-    return view.hasTotals() ? Optional.of(TotalsWalk.differences(view)) : Optional.empty();
+  /** Checks the leader, because the replicas are equal. */
+  private void checkTotals() {
+    List<String> wrong =
+        world.awaitLeaderView(world.invariants.newestIndex(), TotalsWalk::differences);
+    world.invariants.check(Invariant.TOTALS, wrong.isEmpty(), wrong.toString());
   }
 
   private void checkStores() {

@@ -61,7 +61,7 @@ final class BucketRun implements Run {
   private final int episodes;
 
   BucketRun(Scheduler scheduler, long seed, int operations, Path directory) {
-    this.world = new World(scheduler, seed, directory, PlantedBug.NONE, SETTINGS, false);
+    this.world = new World(scheduler, seed, directory, PlantedBug.NONE, SETTINGS);
     this.dice = new Dice(seed);
     this.injected = new Faults(world);
     this.faults = new RandomFaults(world, injected, dice);
@@ -69,11 +69,9 @@ final class BucketRun implements Run {
     this.episodes = Math.max(1, operations / OPERATIONS_PER_EPISODE);
   }
 
-  /** Whether a seed is of this kind. Upgrades and planted bugs need the model. */
+  /** Whether a seed is of this kind. Planted bugs need the model. */
   static boolean takes(long seed, PlantedBug bug) {
-    return bug == PlantedBug.NONE
-        && seed % EVERY_SEEDS == 0
-        && seed % World.UPGRADE_EVERY_SEEDS != 0;
+    return bug == PlantedBug.NONE && seed % EVERY_SEEDS == 0;
   }
 
   @Override

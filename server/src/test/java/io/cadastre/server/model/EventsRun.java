@@ -87,13 +87,7 @@ final class EventsRun implements Run {
             "8s");
     this.world =
         new World(
-            scheduler,
-            seed,
-            directory,
-            PlantedBug.NONE,
-            settings,
-            false,
-            SimulatedCluster.Clocks.EXACT);
+            scheduler, seed, directory, PlantedBug.NONE, settings, SimulatedCluster.Clocks.EXACT);
     this.store =
         MemoryStore.named(NAME)
             .clock(System::currentTimeMillis)

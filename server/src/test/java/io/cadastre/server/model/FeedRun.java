@@ -64,8 +64,7 @@ final class FeedRun implements Run {
                 "cadastre.master.ufs.events.gap.pause",
                 "0",
                 "cadastre.user.file.metadata.load.type",
-                "ONCE"),
-            false);
+                "ONCE"));
     this.injected = new Faults(world);
     this.faults = new RandomFaults(world, injected, dice);
     this.store = new SharedStore(world, dice, "feed");

@@ -80,7 +80,7 @@ final class FreshnessRun implements Run {
     // With skewed clocks, a new leader could end a short lease immediately.
     this.leaseMillis = clocks == Clocks.EXACT && dice.chance(40) ? SHORT_LEASE_MILLIS : HOUR_MILLIS;
     Map<String, String> settings = drawSettings();
-    this.world = new World(scheduler, seed, directory, bug, settings, false, clocks);
+    this.world = new World(scheduler, seed, directory, bug, settings, clocks);
     this.home =
         new Site("home", world.client, world.own, new PathPolicies(world.client, world.history));
     this.injected = new Faults(world);

@@ -29,7 +29,7 @@ import java.util.function.Predicate;
  */
 final class Marks {
   /** Nothing was given up, so that nothing is due by itself. */
-  static final Marks NONE = new Marks(0, 0, false, null);
+  static final Marks NONE = new Marks(0, false, null);
 
   /** Time of a mark that says that something was loaded, not that it was compared. */
   private static final long LOADED_MILLIS = 1;
@@ -150,16 +150,11 @@ final class Marks {
   /** State index of the last invalidation; 0: there was none. */
   private final long newestInvalidation;
 
-  /** Listings before this state index are from before the upgrade. */
-  private final long evidenceFrom;
-
   private final boolean needed;
   private final SubdirectoryIndex arrivals;
 
-  private Marks(
-      long newestInvalidation, long evidenceFrom, boolean needed, SubdirectoryIndex arrivals) {
+  private Marks(long newestInvalidation, boolean needed, SubdirectoryIndex arrivals) {
     this.arrivals = arrivals;
-    this.evidenceFrom = evidenceFrom;
     this.needed = needed;
     this.newestInvalidation = newestInvalidation;
   }
@@ -172,8 +167,7 @@ final class Marks {
    */
   static Marks read(
       AppliedView view, Namespace namespace, boolean needed, SubdirectoryIndex arrivals) {
-    Marks marks =
-        new Marks(sync(view, InodeRow.ROOT_ID).belowIndex(), view.evidenceFrom(), needed, arrivals);
+    Marks marks = new Marks(sync(view, InodeRow.ROOT_ID).belowIndex(), needed, arrivals);
     if (marks.matter()) {
       for (String mountPoint : namespace.stores.keySet()) {
         byte[] key = KeyLayout.child(InodeRow.ROOT_ID, Paths.name(mountPoint));
@@ -447,21 +441,15 @@ final class Marks {
     return found;
   }
 
-  /** A listing must be from after the upgrade, and a subtree's mark must cover all arrivals. */
+  /** A subtree's mark must cover all arrivals. */
   private void checkListings(Covering found, Entry entry, Depth depth) {
-    boolean old = entry.children().exists() && entry.children().index() < evidenceFrom;
     Evidence below = entry.evidence();
-    if (depth == Depth.CHILDREN) {
-      found.allOutdated = old;
-    } else if (old) {
-      found.outdatedInside = true;
-    } else if (found.isKnown() || below.belowIndex() > 0) {
+    if (depth != Depth.CHILDREN && (found.isKnown() || below.belowIndex() > 0)) {
       found.outdatedInside =
           !found.keep(
               mark ->
                   mark.complete() >= below.arrivalIndex()
-                      && (below.belowIndex() == 0 || mark.isComparison(below.belowIndex()))
-                      && mark.index() >= evidenceFrom);
+                      && (below.belowIndex() == 0 || mark.isComparison(below.belowIndex())));
     }
   }
 

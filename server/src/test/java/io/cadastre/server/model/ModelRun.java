@@ -16,7 +16,6 @@ final class ModelRun implements Run {
   private static final int STEPS_BETWEEN_CHECKS = 200;
   private static final int OBSERVED_PERCENT = 15;
   private static final long LATE_SYNC_NANOS = 1_000_000_000;
-  private static final Fault UPGRADE_ALL = new Fault(Fault.Kind.KILL_ALL, 0, 0, 0);
 
   private final Scenario scenario;
   private final World world;
@@ -32,8 +31,7 @@ final class ModelRun implements Run {
 
   ModelRun(Scheduler scheduler, Scenario scenario, Path directory, PlantedBug bug) {
     this.scenario = scenario;
-    this.world =
-        new World(scheduler, scenario.seed(), directory, bug, Map.of(), bug == PlantedBug.NONE);
+    this.world = new World(scheduler, scenario.seed(), directory, bug, Map.of());
     this.faults = new Faults(world);
     Comparison comparison = new Comparison(world);
     this.reads = new Reads(world, comparison);
@@ -72,8 +70,7 @@ final class ModelRun implements Run {
     try {
       world.mountStores();
       for (Step step : scenario.steps()) {
-        boolean upgrade = world.upgrades && number == scenario.steps().size() / 2;
-        Fault fault = upgrade ? UPGRADE_ALL : scenario.faults().get(number);
+        Fault fault = scenario.faults().get(number);
         if (fault != null) {
           faults.begin(fault);
         }
@@ -90,7 +87,6 @@ final class ModelRun implements Run {
       }
       rest.checkTree();
       rest.check();
-      rest.awaitTotals();
       return Optional.empty();
     } catch (AssertionError | RuntimeException e) {
       world.history.note("FAILED at step " + number + ": " + e);

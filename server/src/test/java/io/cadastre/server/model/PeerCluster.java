@@ -3,7 +3,6 @@ package io.cadastre.server.model;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.journal.raft.InMemoryGroup;
 import io.cadastre.journal.raft.storage.NodeIdentity;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.server.bootstrap.InProcessMaster;
 import io.cadastre.server.bootstrap.PlantedBug;
 import io.cadastre.server.simulation.scheduler.Machine;
@@ -44,8 +43,7 @@ final class PeerCluster implements AutoCloseable {
                     (reason, cause) ->
                         world.cluster.halted().add(NAME + ": " + reason + " / " + cause),
                     bug,
-                    InMemoryGroup.ofOne(),
-                    FormatVersion.LEVEL));
+                    InMemoryGroup.ofOne()));
     MetadataClient client =
         MetadataClient.builder()
             .masters(List.of(ADDRESS))

@@ -5,7 +5,6 @@ import io.cadastre.core.config.ReadFrom;
 import io.cadastre.journal.raft.InMemoryGroup;
 import io.cadastre.journal.raft.storage.NodeIdentity;
 import io.cadastre.journal.raft.storage.StorageDirectory;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.server.bootstrap.InProcessMaster;
 import io.cadastre.server.bootstrap.PlantedBug;
 import io.cadastre.server.simulation.network.Network;
@@ -95,17 +94,13 @@ final class SimulatedCluster implements AutoCloseable {
   private final Member[] members = new Member[SIZE];
   private final List<String> halted = new ArrayList<>();
 
-  /**
-   * @param firstFormatLevel what the masters support until they are restarted
-   */
   SimulatedCluster(
       Scheduler scheduler,
       Network network,
       Path directory,
       PlantedBug bug,
       Map<String, String> overrides,
-      Clocks clocks,
-      int firstFormatLevel) {
+      Clocks clocks) {
     this.scheduler = scheduler;
     this.network = network;
     this.log = new InMemoryGroup(network);
@@ -117,7 +112,7 @@ final class SimulatedCluster implements AutoCloseable {
       NodeIdentity.format(storage(member), name(member), CLUSTER_ID, CLUSTER_ID, false, false);
     }
     for (int member = 0; member < SIZE; member++) {
-      start(member, firstFormatLevel);
+      start(member);
     }
   }
 
@@ -169,12 +164,12 @@ final class SimulatedCluster implements AutoCloseable {
   void startAll() {
     for (int member = 0; member < SIZE; member++) {
       if (!isUp(member)) {
-        start(member, FormatVersion.LEVEL);
+        start(member);
       }
     }
   }
 
-  private void start(int member, int formatLevel) {
+  private void start(int member) {
     Machine machine =
         clocks == Clocks.EXACT
             ? scheduler.addMachine(name(member), 1, 0)
@@ -191,8 +186,7 @@ final class SimulatedCluster implements AutoCloseable {
                     settings(member),
                     (reason, cause) -> halted.add(name(member) + ": " + reason + " / " + cause),
                     planted,
-                    log,
-                    formatLevel));
+                    log));
     members[member] = new Member(machine, master);
   }
 

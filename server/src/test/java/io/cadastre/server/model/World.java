@@ -9,7 +9,6 @@ import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.config.ReadFrom;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.server.bootstrap.InProcessMaster;
 import io.cadastre.server.bootstrap.PlantedBug;
 import io.cadastre.server.model.Invariants.Invariant;
@@ -33,13 +32,6 @@ import java.util.function.Function;
  * of a run share. Used by the run's thread.
  */
 final class World implements AutoCloseable {
-  /**
-   * These runs begin at the format level of an early release, and each restart upgrades a master.
-   */
-  static final int UPGRADE_EVERY_SEEDS = 4;
-
-  private static final int RELEASED_LEVEL = 4;
-
   /** Longer than any call waits. */
   static final long PATIENCE_NANOS = SimulatedCluster.TIMEOUT.toNanos() + SECONDS.toNanos(30);
 
@@ -64,9 +56,6 @@ final class World implements AutoCloseable {
   /** Directories that were moved since the marks were read: an invalidation goes with them. */
   private final Set<Long> moved = new HashSet<>();
 
-  /** Whether the masters begin at the previous format level. */
-  final boolean upgrades;
-
   /** In which this step began; unknown if a fault was under way then. */
   long term = AbsentPaths.UNKNOWN_TERM;
 
@@ -78,16 +67,14 @@ final class World implements AutoCloseable {
 
   /**
    * @param settings of the masters, in place of those that the model needs
-   * @param mayUpgrade whether some seeds begin at the previous format level
    */
   World(
       Scheduler scheduler,
       long seed,
       Path directory,
       PlantedBug bug,
-      Map<String, String> settings,
-      boolean mayUpgrade) {
-    this(scheduler, seed, directory, bug, settings, mayUpgrade, SimulatedCluster.Clocks.SKEWED);
+      Map<String, String> settings) {
+    this(scheduler, seed, directory, bug, settings, SimulatedCluster.Clocks.SKEWED);
   }
 
   World(
@@ -96,7 +83,6 @@ final class World implements AutoCloseable {
       Path directory,
       PlantedBug bug,
       Map<String, String> settings,
-      boolean mayUpgrade,
       SimulatedCluster.Clocks clocks) {
     this.scheduler = scheduler;
     this.history = new History(scheduler);
@@ -107,16 +93,7 @@ final class World implements AutoCloseable {
       stores.put(store, MemoryStore.named(name).clock(() -> store.nowMillis));
     }
     stores.values().forEach(storeFaults::reset);
-    this.upgrades = mayUpgrade && seed % UPGRADE_EVERY_SEEDS == 0;
-    this.cluster =
-        new SimulatedCluster(
-            scheduler,
-            network,
-            directory,
-            bug,
-            settings,
-            clocks,
-            upgrades ? RELEASED_LEVEL : FormatVersion.LEVEL);
+    this.cluster = new SimulatedCluster(scheduler, network, directory, bug, settings, clocks);
     this.client =
         cluster.client(ReadFrom.values()[scheduler.random().nextInt(ReadFrom.values().length)]);
     Machine elsewhere = scheduler.addMachine("observers", 1, 0);

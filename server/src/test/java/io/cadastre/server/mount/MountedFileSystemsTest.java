@@ -64,7 +64,6 @@ class MountedFileSystemsTest {
             new UnderFileSystems(List.of(new SlowFactory())),
             new MountedFileSystems.Settings(2, TIMEOUT, 1 << 20, spill, breaker, 1),
             new StoreMetrics(metrics),
-            () -> true,
             (mount, cause) -> {});
   }
 

@@ -1,12 +1,10 @@
 package io.cadastre.server.mount;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cadastre.client.MountChanges;
 import io.cadastre.client.MountOptions;
 import io.cadastre.core.api.proto.MountEntry;
-import io.cadastre.core.error.MetadataException;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.spi.StoreKind;
 import io.cadastre.ufs.spi.UfsLocation;
@@ -88,15 +86,5 @@ class StoreKindTest {
     master.client().updateMount("/data", MountChanges.NONE.withAcceptRoot(true));
 
     assertThat(kind()).isEqualTo(MountEntry.StoreKind.FILE_SYSTEM);
-  }
-
-  @Test
-  void anObjectStoreIsRefusedWhileEarlierMastersMayRun() {
-    master.withFormatLevel(12).start();
-
-    assertThatThrownBy(
-            () -> master.client().mount("/data", "blobs://" + name + "/", MountOptions.DEFAULT))
-        .isInstanceOf(MetadataException.class)
-        .hasMessageContaining("format level 13");
   }
 }

@@ -17,7 +17,6 @@ import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountOption;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.server.badinput.Shell;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.spi.StoreEvents;
@@ -291,28 +290,5 @@ class BucketPermissionsTest {
     shell
         .run("fs", "update-mount", "--option", "permissions.inherit=true", top)
         .refuses(2, "has its own");
-  }
-
-  @Test
-  void duringAnUpgradeNoMountGetsAnOptionThatOlderMastersRefuse(@TempDir Path directory) {
-    try (TestMaster old =
-        TestMaster.in(directory)
-            .withInMemoryJournal()
-            .withFormatLevel(FormatVersion.MOUNT_OWNERSHIP - 1)
-            .start()) {
-      MetadataClient client = old.client();
-      assertRefused(
-          () -> client.mount(top, store.uri(), MountOptions.DEFAULT.withMode(0700)),
-          ErrorCode.UNSUPPORTED);
-
-      client.mount(top, store.uri(), MountOptions.DEFAULT);
-
-      assertRefused(
-          () ->
-              client.updateMount(
-                  top, MountChanges.NONE.withSet(Map.of(MountOption.INHERIT, "true"))),
-          ErrorCode.UNSUPPORTED);
-      assertThat(client.listMounts().value().getMounts(0).getOptionsList()).isEmpty();
-    }
   }
 }

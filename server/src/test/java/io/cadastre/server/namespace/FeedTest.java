@@ -19,9 +19,7 @@ import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.FeedJson;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.server.testing.FeedMirror;
-import io.cadastre.server.testing.TestMaster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -294,18 +292,5 @@ class FeedTest {
                 assertThat(page.join().value().getChangesList())
                     .extracting(FeedChange::getPath)
                     .containsExactly("/p/f/a"));
-  }
-
-  @Test
-  void aFeedNeedsItsFormatLevel(@TempDir Path other) {
-    try (TestMaster old =
-        TestMaster.in(other)
-            .withInMemoryJournal()
-            .withFormatLevel(FormatVersion.FEEDS - 1)
-            .start()) {
-      assertThat(failure(() -> old.client().feeds().create("/", FeedOptions.DEFAULT)).code())
-          .isEqualTo(ErrorCode.UNSUPPORTED);
-      assertThat(old.client().feeds().list().value().getFeedsList()).isEmpty();
-    }
   }
 }

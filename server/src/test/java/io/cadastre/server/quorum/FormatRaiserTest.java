@@ -5,6 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.cadastre.client.MetadataClient;
 import io.cadastre.core.api.proto.UpgradeStatus;
+import io.cadastre.core.config.ClusterMembers;
+import io.cadastre.core.net.FreePorts;
+import io.cadastre.journal.raft.Membership;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.server.badinput.Shell;
 import io.cadastre.server.testing.MasterCluster;
@@ -16,10 +19,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Upgrades from the format level of release 0.4.0. */
+/** Rolling upgrades to a higher format level. Level 13 stands for that of the previous release. */
 class FormatRaiserTest {
   private static final int OLD = 13;
   private static final long DAY = Duration.ofDays(1).toMillis();
@@ -39,8 +43,7 @@ class FormatRaiserTest {
     MemberInfos alone =
         new MemberInfos("m1", "", master.raft()::membership, new Dialer(Optional.empty()));
     MemberFormats formats = new MemberFormats(alone, FormatVersion.LEVEL, () -> uptimeMillis);
-    new FormatRaiser(master::leadership, formats, enabled, FormatRaiser.DELAY)
-        .runOnce(master.leadership());
+    new FormatRaiser(master::leadership, formats, enabled).runOnce(master.leadership());
     return master.raft().engine().formatLevel();
   }
 
@@ -94,6 +97,28 @@ class FormatRaiserTest {
           .contains("format level " + FormatVersion.LEVEL, "cannot return");
       cluster.assertEqualStates();
     }
+  }
+
+  @Test
+  void aMemberThatDoesNotAnswerOrIsOfAnotherClusterHoldsTheLevelBack() {
+    try (TestMaster master = TestMaster.in(directory).start()) {
+      String cluster = master.health().clusterId();
+      String ports =
+          FreePorts.find(3).stream().map(String::valueOf).collect(Collectors.joining(":"));
+      String two = "m0=127.0.0.1:" + ports + "," + master.place();
+      assertThat(commonLevel("m0", cluster, two)).isEqualTo(FormatVersion.LEVEL);
+      assertThat(commonLevel("m0", "another", two)).isZero();
+      assertThat(commonLevel("m0", cluster, two.replace("m1=", "m2="))).isZero();
+      assertThat(commonLevel("m1", cluster, two)).isZero();
+      assertThat(commonLevel("m1", cluster, master.place())).isEqualTo(FormatVersion.LEVEL);
+    }
+  }
+
+  private static int commonLevel(String node, String cluster, String members) {
+    Membership membership = Membership.first(ClusterMembers.parse(members).all());
+    MemberInfos infos =
+        new MemberInfos(node, cluster, () -> membership, new Dialer(Optional.empty()));
+    return new MemberFormats(infos, FormatVersion.LEVEL, () -> 0).support().level();
   }
 
   private static long remainingMillis(MetadataClient client) {

@@ -2,7 +2,6 @@ package io.cadastre.server.sync;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.cadastre.client.ListOptions;
 import io.cadastre.client.ListStream;
@@ -12,7 +11,7 @@ import io.cadastre.client.ReadOptions;
 import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.core.inode.Acl;
 import io.cadastre.core.testing.Waits;
-import io.cadastre.journal.record.FormatVersion;
+import io.cadastre.journal.apply.OldLevels;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.spi.UfsLocation;
 import io.cadastre.ufs.spi.UfsSettings;
@@ -72,15 +71,13 @@ class AclUpgradeTest {
         TestMaster.in(directory, new UnderFileSystems(List.of(new HdfsInMemory())))
             .caching()
             .withInMemoryJournal()
-            .withFormatLevel(FormatVersion.ACLS - 1)
             .start();
     master.client().mount("/m", "hdfs://" + name + "/", MountOptions.DEFAULT);
     master.client().loadMetadata("/m", SyncFixture.ALL, progress -> {});
     TREES.forEach(tree -> store.setAcl(tree + "/closed", 0755, NOT_BOB));
 
     long before = requests();
-    master.withFormatLevel(FormatVersion.ACLS);
-    restart();
+    master.migrateFrom(OldLevels.ACLS - 1);
     assertThat(requests()).isEqualTo(before);
     bob =
         MetadataClient.builder()
@@ -95,11 +92,6 @@ class AclUpgradeTest {
     bob.close();
     master.close();
     MemoryStore.forget(name);
-  }
-
-  private void restart() {
-    master.restart();
-    await().until(() -> master.raft().engine().formatLevel() >= FormatVersion.ACLS);
   }
 
   private long requests() {
@@ -161,7 +153,7 @@ class AclUpgradeTest {
           list("/m/once/new", ListOptions.DEFAULT);
         };
     reads.run();
-    restart();
+    master.restart();
     long before = requests();
     reads.run();
     assertThat(requests()).as("each leader looks up the store's root").isEqualTo(before + 1);

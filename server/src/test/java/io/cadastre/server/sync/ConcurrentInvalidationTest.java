@@ -10,7 +10,6 @@ import io.cadastre.client.ListStream;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.raft.JournalWriter;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.server.effects.Invalidations;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,12 +35,11 @@ class ConcurrentInvalidationTest {
 
   private SyncFixture sync;
 
-  private void start(int formatLevel) {
+  @BeforeEach
+  void start() {
     sync = new SyncFixture(directory);
-    sync.master
-        .withFormatLevel(formatLevel)
-        .withFailpoints(
-            Failpoints.of(Map.of(Failpoints.Point.APPLIED_BY_LEADER, () -> publishing.join())));
+    sync.master.withFailpoints(
+        Failpoints.of(Map.of(Failpoints.Point.APPLIED_BY_LEADER, () -> publishing.join())));
     sync.store.write("z/file", 1);
     sync.start();
     sync.load("/m", ALL_AGAIN);
@@ -56,7 +55,6 @@ class ConcurrentInvalidationTest {
 
   @Test
   void theEventIsAppliedAfterTheCreateIsPlanned() {
-    start(FormatVersion.LEVEL);
     JournalRecord event = event();
     JournalWriter writer = sync.master.leadership().writer();
 
@@ -73,7 +71,6 @@ class ConcurrentInvalidationTest {
 
   @Test
   void theCreateIsAppliedAfterAResyncIsPlanned() {
-    start(FormatVersion.LEVEL);
     JournalRecord resync;
     try (AppliedView view = sync.master.view()) {
       resync = Invalidations.ofPath(view, NamespacePath.of("/m/z/new/deep"));
@@ -86,9 +83,7 @@ class ConcurrentInvalidationTest {
   }
 
   @Test
-  void belowTheFormatLevelADirectoryInheritsAnEventThatWasAppliedFirst() {
-    start(FormatVersion.NAME_INVALIDATIONS - 1);
-
+  void aDirectoryInheritsAnEventThatWasAppliedFirst() {
     sync.master.journal(List.of(event()));
     createNew();
 

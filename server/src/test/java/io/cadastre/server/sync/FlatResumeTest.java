@@ -280,19 +280,6 @@ class FlatResumeTest {
     assertThat(pagesServed.get()).isLessThan(430);
   }
 
-  @Test
-  void atFormatLevelFourNoPositionIsJournaledAndTheNewLeaderFinishesTheLoad() {
-    partitions(0, 20);
-    sync.master.withFormatLevel(4);
-    sync.start();
-    long id = start("/m", ALL, 20);
-    journalAfter(id, Duration.ofSeconds(10));
-    assertThat(row(id).getPositionsList()).isEmpty();
-    assertThat(finish(id).getState()).isEqualTo("DONE");
-
-    assertThat(known(sync, "/m")).hasSize(421);
-  }
-
   /** Starts a load that its caller waits for, and lets it become the task 1. */
   private CompletableFuture<LoadMetadataProgress> longCall() {
     partitions(0, 50);

@@ -18,7 +18,6 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.Acl;
 import io.cadastre.core.inode.InodeAcls;
 import io.cadastre.core.testing.Waits;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.ufs.spi.UfsStatus;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -179,20 +178,5 @@ class MirroredAclsTest {
     assertAsInStore("payroll/new", 0770);
     assertThat(sync.stat("/m/removed/new").getMode()).isEqualTo(0755);
     assertThat(sync.stat("/m/removed/new").hasAcl()).isFalse();
-  }
-
-  @Test
-  void belowItsFormatLevelAnAclNarrowsTheModeAndIsNotStored() {
-    sync.store.setAcl("payroll", 0770, CAROL);
-    sync.master.withFormatLevel(FormatVersion.ACLS - 1);
-    start();
-    sync.load("/m", SyncFixture.ALL);
-    assertDenied(() -> list(as("bob", "staff"), "/m/payroll"));
-    sync.client.setAttributes("/m/payroll", AttributeChanges.NONE.mode(0750));
-    assertThat(sync.stat("/m/payroll").getMode()).isEqualTo(0700);
-    assertThat(sync.stat("/m/payroll").hasAcl()).isFalse();
-
-    sync.client.getStatus("/m/payroll", SyncFixture.AT_ONCE);
-    assertThat(sync.stat("/m/payroll").getMode()).isEqualTo(0700);
   }
 }

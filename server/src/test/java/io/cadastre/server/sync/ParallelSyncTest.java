@@ -7,13 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.cadastre.client.MountOptions;
 import io.cadastre.core.api.proto.LoadMetadataProgress;
-import io.cadastre.journal.store.Family;
-import io.cadastre.journal.store.KeyLayout;
-import io.cadastre.journal.store.RocksInodeStore;
-import io.cadastre.journal.store.StateKeys;
-import io.cadastre.journal.store.StoreBatch;
-import io.cadastre.journal.store.StoreSettings;
-import io.cadastre.journal.tools.JournalDump;
 import io.cadastre.server.testing.Series;
 import io.cadastre.ufs.spi.UfsException.Kind;
 import io.cadastre.ufs.testing.Gate;
@@ -177,35 +170,6 @@ class ParallelSyncTest {
       sync.load("/m", ALL_AGAIN.withDryRun(true));
       assertThat(sync.differences).isEmpty();
     }
-  }
-
-  /** Until somebody raises its level, a cluster that was made by the first release stays at 1. */
-  @Test
-  void aClusterOfTheFirstFormatGetsRecordsThatItsMembersKnow() throws Exception {
-    List<String> lines = new ArrayList<>();
-    // As among members that cannot read more.
-    try (SyncFixture sync =
-        fixture(1, 4, 0).with("cadastre.master.journal.format.raise", "false")) {
-      for (int i = 0; i < 30; i++) {
-        sync.store.write("d/f" + i, i);
-      }
-      sync.master.withRatis();
-      sync.start();
-      sync.master.stop();
-      try (RocksInodeStore inodes =
-          RocksInodeStore.open(
-              sync.master.directory().resolve("data/store"), StoreSettings.defaults())) {
-        StoreBatch batch = new StoreBatch(inodes);
-        batch.put(Family.STATE, StateKeys.FORMAT_LEVEL, KeyLayout.id(1));
-        batch.commit();
-      }
-      sync.master.start();
-      assertThat(sync.load("/m", ALL).getCreated()).isEqualTo(31);
-      sync.master.stop();
-      JournalDump.dump(sync.master.directory().resolve("data"), 0, Long.MAX_VALUE, lines::add);
-    }
-    assertThat(lines).anyMatch(line -> line.contains("create_inode\""));
-    assertThat(lines).noneMatch(line -> line.contains("create_inodes\""));
   }
 
   /** Threads rest between pages and entries; flat runs take turns at the pages of one range. */

@@ -12,7 +12,6 @@ import io.cadastre.client.ListStream;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MountOptions;
 import io.cadastre.client.Served;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.server.badinput.Said;
 import io.cadastre.server.badinput.Shell;
 import java.io.IOException;
@@ -170,14 +169,5 @@ class SkippedEntriesTest {
     Said said = new Shell(directory, sync.master.address()).run("fs", "chmod", "-R", "g+w", "/o/a");
 
     assertThat(said.out() + said.err()).contains(ONE);
-  }
-
-  @Test
-  void beforeItsFormatLevelOnlyTheReadThatSyncsReportsThem() {
-    sync.master.withFormatLevel(FormatVersion.SKIPPED_ENTRIES - 1);
-    start();
-
-    assertThat(counted("/o/a")).contains("not UTF-8");
-    assertThat(counted("/o/a")).isEmpty();
   }
 }

@@ -23,7 +23,10 @@ import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.core.testing.Waits;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.FormatVersion;
+import io.cadastre.journal.apply.OldLevels;
+import io.cadastre.journal.record.Records;
+import io.cadastre.journal.store.Family;
+import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.server.access.Caller;
 import io.cadastre.server.replica.ReadNeed;
 import io.cadastre.server.replica.Recency;
@@ -677,21 +680,24 @@ class SyncRulesTest {
 
   /** The large tree also has the wrong ALL mark that a rename leaves at format level 6. */
   private void upgradeAfterAnOutsideWrite() {
-    sync.master.withFormatLevel(FormatVersion.SYNC_EVIDENCE - 1);
     start(false);
     if (files("/m/t").size() > 2) {
-      sync.client.rename("/m/next", "/m/t/next", false);
+      renameWithoutArrival();
     }
     await().until(() -> sync.master.marksWaiting() == 0);
     sync.store.write("t/day/missed", 1);
-    sync.master.withFormatLevel(FormatVersion.LEVEL).restart();
-    sync.client = sync.master.client();
-    await()
-        .until(
-            () -> {
-              try (AppliedView view = sync.master.view()) {
-                return view.evidenceFrom() > 0;
-              }
-            });
+    sync.master.migrateFrom(OldLevels.SYNC_EVIDENCE - 1);
+  }
+
+  private void renameWithoutArrival() {
+    long from = sync.stat("/m").getId();
+    long to = sync.stat("/m/t").getId();
+    long id = sync.stat("/m/next").getId();
+    sync.store.remove("next");
+    sync.store.write("t/next/deep/new", 1);
+    try (AppliedView view = sync.master.view()) {
+      byte[] row = view.get(Family.CHILDREN, KeyLayout.child(from, "next"));
+      sync.master.journal(List.of(Records.of(Records.rename(from, "next", to, "next", id, row))));
+    }
   }
 }

@@ -14,6 +14,7 @@ import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.server.bootstrap.InProcessMaster;
 import io.cadastre.server.bootstrap.PlantedBug;
 import io.cadastre.server.bootstrap.TestHost;
+import io.cadastre.server.upgrade.Migration;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -47,6 +48,7 @@ public final class MasterCluster implements AutoCloseable {
   private final Path directory;
   private final PlantedBug bug;
   private final Map<String, String> more;
+  private final int migrationLevel;
   private final Optional<RaftNetwork> network;
   private final String clusterId = UUID.randomUUID().toString();
   private final List<Integer> ports = FreePorts.find(3 * SIZE);
@@ -67,7 +69,10 @@ public final class MasterCluster implements AutoCloseable {
     this(directory, bug, more, FormatVersion.LEVEL, false, Map.of());
   }
 
-  /** A cluster of an earlier release. A member that is started again runs the current one. */
+  /**
+   * A cluster of the previous release. A member that is started again runs the current one, which
+   * serves that level.
+   */
   public static MasterCluster ofFormatLevel(Path directory, int level, Map<String, String> more) {
     return new MasterCluster(directory, PlantedBug.NONE, more, level, false, Map.of());
   }
@@ -97,13 +102,14 @@ public final class MasterCluster implements AutoCloseable {
     this.directory = directory;
     this.bug = bug;
     this.more = Map.copyOf(more);
+    this.migrationLevel = Math.min(Migration.LEVEL, formatLevel);
     boolean isNew = IntStream.range(0, SIZE).noneMatch(i -> Files.exists(storage(i)));
     this.network = relayed ? Optional.of(new RaftNetwork(ports(0), ports(1))) : Optional.empty();
     for (int i = 0; i < SIZE; i++) {
       format(i);
     }
     for (int i = 0; i < SIZE; i++) {
-      start(i, i == 0 ? first : Map.of(), formatLevel);
+      start(i, i == 0 ? first : Map.of(), migrationLevel, formatLevel);
     }
     if (isNew) {
       masters.get(ThreadLocalRandom.current().nextInt(SIZE)).startFirstElection();
@@ -251,10 +257,15 @@ public final class MasterCluster implements AutoCloseable {
 
   /** Starts it with settings that the others do not have. */
   public void start(int member, Map<String, String> own) {
-    start(member, own, FormatVersion.LEVEL);
+    start(member, own, migrationLevel, FormatVersion.LEVEL);
   }
 
-  private void start(int member, Map<String, String> own, int formatLevel) {
+  /** Starts it as a release that cannot serve the level of {@link #ofFormatLevel}. */
+  public void startMigrating(int member) {
+    start(member, Map.of(), Migration.LEVEL, FormatVersion.LEVEL);
+  }
+
+  private void start(int member, Map<String, String> own, int oldestLevel, int formatLevel) {
     Map<String, String> settings = settings(member);
     settings.putAll(own);
     PlantedBug planted = bug == PlantedBug.SKIPPED_APPLY && member != 0 ? PlantedBug.NONE : bug;
@@ -264,6 +275,7 @@ public final class MasterCluster implements AutoCloseable {
             settings,
             (reason, cause) -> halted.add(name(member) + ": " + reason + " / " + cause),
             planted,
+            oldestLevel,
             formatLevel,
             hosts.get(member)));
   }

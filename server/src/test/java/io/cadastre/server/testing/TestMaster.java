@@ -15,12 +15,21 @@ import io.cadastre.journal.raft.InMemoryGroup;
 import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.journal.store.Family;
+import io.cadastre.journal.store.KeyLayout;
+import io.cadastre.journal.store.RocksInodeStore;
+import io.cadastre.journal.store.RowCursor;
+import io.cadastre.journal.store.StateKeys;
+import io.cadastre.journal.store.StoreBatch;
+import io.cadastre.journal.store.StoreSettings;
 import io.cadastre.server.admission.BackPressure;
 import io.cadastre.server.bootstrap.MasterInside;
 import io.cadastre.server.bootstrap.MasterServer;
+import io.cadastre.server.http.Health;
 import io.cadastre.server.replica.ReplicaReads;
 import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.server.transaction.Leadership;
+import io.cadastre.server.upgrade.Migration;
 import io.cadastre.ufs.spi.UnderFileSystems;
 import java.io.IOException;
 import java.io.InputStream;
@@ -56,6 +65,7 @@ public final class TestMaster implements AutoCloseable {
   private LongSupplier diskSpace = () -> Long.MAX_VALUE;
   private Failpoints failpoints = Failpoints.NONE;
   private TimeSource clusterTime = TimeSource.system();
+  private int migrationLevel = Migration.LEVEL;
   private int formatLevel = FormatVersion.LEVEL;
   private Optional<InMemoryGroup> log = Optional.empty();
   private MasterServer server;
@@ -154,8 +164,12 @@ public final class TestMaster implements AutoCloseable {
     return this;
   }
 
-  /** Behaves like a release that knows no higher format level, from the next start on. */
+  /**
+   * Behaves like a release that knows no higher format level, from the next start on. After a later
+   * upgrade it still serves this level, as that of the previous release.
+   */
   public TestMaster withFormatLevel(int level) {
+    migrationLevel = Math.min(migrationLevel, level);
     formatLevel = level;
     return this;
   }
@@ -194,6 +208,7 @@ public final class TestMaster implements AutoCloseable {
             diskSpace,
             clusterTime,
             log,
+            migrationLevel,
             formatLevel);
     server.start();
     return this;
@@ -262,6 +277,10 @@ public final class TestMaster implements AutoCloseable {
     return MasterInside.raft(server);
   }
 
+  public Health health() {
+    return MasterInside.health(server);
+  }
+
   /** Null if it does not lead. */
   public Leadership leadership() {
     return MasterInside.leadership(server);
@@ -322,6 +341,31 @@ public final class TestMaster implements AutoCloseable {
   public void restart() {
     stop();
     start();
+  }
+
+  /**
+   * Restarts on its state as if a release of an older format level had written it, and waits for
+   * the migration.
+   *
+   * @param emptied the families whose rows that release would not have written
+   */
+  public void migrateFrom(int level, Family... emptied) {
+    stop();
+    try (RocksInodeStore store =
+        RocksInodeStore.open(directory.resolve("data/store"), StoreSettings.defaults())) {
+      StoreBatch batch = new StoreBatch(store);
+      batch.put(Family.STATE, StateKeys.FORMAT_LEVEL, KeyLayout.id(level));
+      for (Family family : emptied) {
+        try (RowCursor rows = store.scan(family, new byte[0], null)) {
+          for (; rows.valid(); rows.next()) {
+            batch.delete(family, rows.key());
+          }
+        }
+      }
+      batch.commit();
+    }
+    start();
+    await().until(() -> leadership() != null);
   }
 
   @Override

@@ -19,6 +19,7 @@ import io.cadastre.journal.store.RowReader;
 import io.cadastre.journal.store.StoreBatch;
 import io.cadastre.journal.store.StoreSettings;
 import io.cadastre.journal.testing.TestFiles;
+import io.cadastre.journal.testing.TotalsWalk;
 import io.cadastre.journal.tools.JournalRestore;
 import io.cadastre.journal.tools.JournalVerify;
 import io.cadastre.server.testing.TestMaster;
@@ -128,6 +129,8 @@ class StoredDataTest {
           .filter(mount -> mount.getPath().equals("/"))
           .forEach(mount -> master.journal(List.of(Records.removeMount(mount.getMountId()))));
       try (AppliedView view = master.view()) {
+        assertThat(view.formatLevel()).isGreaterThanOrEqualTo(Migration.LEVEL);
+        assertThat(TotalsWalk.differences(view)).isEmpty();
         assertThat(inodeIds(view)).containsAllEntriesOf(stored);
         // A read of an invalidated path would need its store.
         stored.keySet().removeIf(path -> view.mounts().resolve(NamespacePath.of(path)).isPresent());

@@ -11,7 +11,6 @@ import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MountChanges;
 import io.cadastre.client.MountOptions;
 import io.cadastre.core.inode.proto.InodeKind;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.s3.GoogleBucket;
 import io.cadastre.ufs.s3.MemoryBucket.Answer;
@@ -229,19 +228,5 @@ class GoogleMountTest {
           .hasMessageContaining("Google Cloud Storage");
     }
     assertThat(google.bucket.object(ROOT + "commit").orElseThrow().size()).isOne();
-  }
-
-  @Test
-  void theOptionThatNamesAServerNeedsItsFormatLevel() {
-    Map<String, String> options = new HashMap<>(store.options());
-    options.put("s3.product", "google");
-    MountOptions named = MountOptions.DEFAULT.withProperties(options);
-    try (TestMaster master =
-        TestMaster.in(directory.resolve("master"))
-            .withFormatLevel(FormatVersion.OBJECT_STORES - 1)
-            .start()) {
-      assertThatThrownBy(() -> master.client().mount("/m", store.uri(), named))
-          .hasMessageContainingAll("s3.product", "upgrade all masters");
-    }
   }
 }

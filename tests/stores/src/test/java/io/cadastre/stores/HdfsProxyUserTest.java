@@ -19,7 +19,6 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.error.RetryAdvice;
 import io.cadastre.core.testing.Waits;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.server.namespace.through.Stops;
@@ -97,19 +96,6 @@ class HdfsProxyUserTest {
       assertThat(store.entries("")).containsExactly("shared d");
       assertThat(store.attributes("shared")).isEqualTo("alice:staff 775");
     }
-  }
-
-  @Test
-  void anIntentThatCannotNameItsCallerChangesNothing() {
-    store.chmod("", 0777);
-    master.withFormatLevel(FormatVersion.INTENT_USERS - 1);
-    mount();
-    MetadataException refusal =
-        catchThrowableOfType(
-            MetadataException.class, () -> master.client().createDirectory("/m/d"));
-    assertThat(refusal.code()).isEqualTo(ErrorCode.UNSUPPORTED);
-    assertThat(refusal).hasMessageContaining("needs format level 8");
-    assertThat(store.entries("")).isEmpty();
   }
 
   @Test

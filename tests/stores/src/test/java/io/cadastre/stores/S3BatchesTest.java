@@ -10,7 +10,6 @@ import io.cadastre.client.MetadataClient;
 import io.cadastre.client.Operation;
 import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.error.ErrorCode;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.ufs.s3.BucketOperation;
 import io.cadastre.ufs.s3.MemoryBucket;
 import java.nio.charset.StandardCharsets;
@@ -138,15 +137,6 @@ class S3BatchesTest extends AbstractMountedBucketTest {
       assertThat(failure(call).code()).isEqualTo(ErrorCode.PERMISSION_DENIED);
     }
     assertThat(files()).containsExactly("closed/b", "open/a");
-  }
-
-  @Test
-  void aDeleteNeedsItsFormatLevel() {
-    master.withFormatLevel(FormatVersion.BATCH_DELETES - 1);
-    start("d/100", "d/101");
-
-    assertThat(failure(() -> client.deleteFiles(PATHS.subList(0, 2))))
-        .hasMessageContaining("upgrade all masters");
   }
 
   @ParameterizedTest

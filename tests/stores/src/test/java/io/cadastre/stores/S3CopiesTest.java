@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.cadastre.client.AttributeChanges;
 import io.cadastre.client.DeleteOptions;
-import io.cadastre.client.MountOptions;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.ufs.s3.BucketMode;
 import io.cadastre.ufs.s3.BucketOperation;
@@ -25,19 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class S3CopiesTest extends AbstractMountedBucketTest {
   private static final String ENCRYPTION = "x-amz-server-side-encryption";
   private static final String KEY = ENCRYPTION + "-aws-kms-key-id";
-
-  @Test
-  void aRenameWithoutStepsInvalidatesItsCopies() {
-    master.withFormatLevel(4);
-    access = MountOptions.DEFAULT;
-    bucket.faults().enable(BucketMode.NEW_ETAGS);
-    start("attempt/a");
-
-    client.rename("/m/attempt", "/m/task", false);
-    client.rename("/m/task/a", "/m/a", false);
-
-    assertThat(files()).containsExactly("a");
-  }
 
   @Test
   void theFilesOfARenamedDirectoryCanBeRenamedAndDeleted() {

@@ -19,7 +19,6 @@ import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.api.proto.LoadMetadataProgress;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.server.badinput.Shell;
 import io.cadastre.ufs.s3.BucketOperation;
 import java.nio.file.Path;
@@ -33,9 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * What the table and the simulation of names leave out: sizes, upgrades, and other users' changes.
- */
+/** What the table and the simulation of names leave out: sizes, and other users' changes. */
 class S3HiddenNamesTest extends AbstractKeysTest {
   private MetadataClient bob;
 
@@ -270,21 +267,6 @@ class S3HiddenNamesTest extends AbstractKeysTest {
                 .value()
                 .getMode())
         .isEqualTo(0600);
-  }
-
-  @Test
-  void aPrivateEntryStaysUntilTheUpgradeCanSaveItsPermissions() {
-    master.withFormatLevel(FormatVersion.HIDDEN_ENTRIES - 1);
-    startForBob("top", "key.pem", "public.pem");
-    makePrivate("/m/key.pem", 0600);
-    exclude("*.pem");
-    assertThat(client.count("/m").value().getFiles()).isEqualTo(2);
-    assertFails(ErrorCode.PERMISSION_DENIED, keysOf(bob, "/m").checkRead("key.pem"));
-
-    master.withFormatLevel(FormatVersion.HIDDEN_ENTRIES);
-    restart();
-    await().until(() -> client.count("/m").value().getFiles() == 1);
-    assertThat(hasHidden()).isTrue();
   }
 
   @Test

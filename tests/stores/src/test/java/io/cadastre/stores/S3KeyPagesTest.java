@@ -15,7 +15,8 @@ import io.cadastre.client.ReadOptions;
 import io.cadastre.core.api.proto.KeyPage.Outcome;
 import io.cadastre.core.api.proto.MountEvents;
 import io.cadastre.core.error.ErrorCode;
-import io.cadastre.journal.record.FormatVersion;
+import io.cadastre.journal.apply.OldLevels;
+import io.cadastre.journal.store.Family;
 import io.cadastre.ufs.s3.BucketOperation;
 import io.cadastre.ufs.s3.MemoryBucket;
 import io.cadastre.ufs.s3.QueueServer;
@@ -219,14 +220,9 @@ class S3KeyPagesTest extends AbstractKeysTest {
 
   @Test
   void aNamespaceOfAnEarlierReleaseIsListedAgainBeforeItIsServed() {
-    master.withFormatLevel(FormatVersion.KEYS - 1);
     startWith("a/", "a/f", "b/", "b/f");
     load("/m", ALL);
-    assertThat(outcome("a/")).isEqualTo(Outcome.FORMAT_LEVEL);
-    assertFails(ErrorCode.UNSUPPORTED, keys.beginWrite(List.of("a/g")));
-    assertThat(keys.checkRead("a/f").join()).isEmpty();
-    master.withFormatLevel(FormatVersion.KEYS);
-    restart();
+    master.migrateFrom(OldLevels.KEYS - 1, Family.KEYS);
     awaitOutcome("a/", Outcome.SERVED);
     load("/m", ALL.withForce(true));
     assertServedWithoutRequests("");

@@ -355,17 +355,4 @@ class S3LargeChangesTest {
     assertThat(above.served().staleReason()).contains("a large rename or delete of /m/above/from");
     rename.get();
   }
-
-  @Test
-  void anOlderFormatLevelJournalsNoProgress() throws Exception {
-    Stops stops = new Stops();
-    master.withFormatLevel(4).withFailpoints(stops.at(Failpoints.Point.STORE_CHANGE_DONE));
-    start(10);
-    CompletableFuture<Answer<Done>> rename = rename();
-    stops.await(1);
-    assertThat(running()).isEmpty();
-    stops.release();
-    rename.get();
-    assertOnlyAt("to", "from");
-  }
 }

@@ -422,17 +422,6 @@ class S3MarkersTest extends AbstractMountedBucketTest {
     upload("x/f");
   }
 
-  /** A master of release 0.4.0 would not keep a directory without a key. */
-  @Test
-  void anEarlierFormatLevelStillWritesAllMarkers() {
-    master.withFormatLevel(13);
-    start("other");
-
-    upload("t/p/f");
-
-    assertThat(keys()).containsExactly("other", "t/", "t/p/", "t/p/f");
-  }
-
   /** All writers wait for the lock on the table's directory, which the first one creates. */
   @Test
   void theWritersOfANewTableDoNotTakeTurns() {

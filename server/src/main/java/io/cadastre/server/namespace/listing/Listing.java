@@ -336,7 +336,7 @@ public final class Listing implements AutoCloseable {
     if (request.getRecursive()) {
       return listed.totals().below(directoryId);
     }
-    return view().hasTotals() ? Optional.of(view().totals(directoryId)) : Optional.empty();
+    return Optional.of(view().totals(directoryId));
   }
 
   /**

@@ -20,14 +20,12 @@ public record ReadableTotals(AppliedView view, Caller caller) {
   public static final int LIST = Permissions.READ | Permissions.EXECUTE;
 
   /**
-   * The totals below a directory, whose own permissions are not checked. Empty if the view has no
-   * totals yet, or if a directory below may refuse the caller.
+   * The totals below a directory, whose own permissions are not checked. Empty if a directory below
+   * may refuse the caller.
    */
   public Optional<TotalsRow> below(long directoryId) {
-    return view.hasTotals()
-        ? Optional.of(view.totals(directoryId))
-            .filter(totals -> caller.superuser() || totals.closedDirectories() == 0)
-        : Optional.empty();
+    return Optional.of(view.totals(directoryId))
+        .filter(totals -> caller.superuser() || totals.closedDirectories() == 0);
   }
 
   /** The count of an inode, itself included; empty if that needs a walk, or is not permitted. */

@@ -11,7 +11,6 @@ import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.server.access.Permissions;
 import io.cadastre.server.access.Resolution;
@@ -109,7 +108,6 @@ public final class CompleteFileOperation implements Operation {
       return mount
           .filter(
               on -> body.getIncomplete() && body.getContentId() == 0 && !stores.isObjectStore(on))
-          .filter(on -> context.view().formatLevel() >= FormatVersion.CONTENT_IDS)
           .<Plan>map(on -> new Plan.ThroughStore(stores.noteOpened(on, file)))
           .orElseGet(() -> new Plan.Nothing(Done.newBuilder().setInodeId(body.getId()).build()));
     }

@@ -107,7 +107,7 @@ public final class CreateDirectoryOperation implements Operation {
               resolution,
               made.records(),
               made.parentId(),
-              KeptDirectories.created(context.view(), mount, directory),
+              KeptDirectories.created(mount, directory),
               mode,
               parents,
               lasting));

@@ -8,7 +8,6 @@ import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.FeedRows;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.FeedRow;
 import io.cadastre.journal.record.proto.PutFeed;
 import io.cadastre.server.access.Permissions;
@@ -67,15 +66,6 @@ public final class CreateFeedOperation implements Operation {
   public Plan plan(PlanContext context) {
     Permissions.checkSuperuser(context.caller(), "create a feed");
     AppliedView view = context.view();
-    if (view.formatLevel() < FormatVersion.FEEDS) {
-      throw new MetadataException(
-          ErrorCode.UNSUPPORTED,
-          "Feeds need format level "
-              + FormatVersion.FEEDS
-              + ", but the cluster has level "
-              + view.formatLevel()
-              + "; finish the upgrade of all masters");
-    }
     Optional<PutFeed> old = existing(view, path);
     PutFeed.Builder builder = old.map(PutFeed::toBuilder).orElseGet(() -> newFeed(context));
     if (request.hasMaxAgeMillis()) {

@@ -10,7 +10,6 @@ import io.cadastre.core.token.KnownToken;
 import io.cadastre.core.token.TokenTable;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.TokenRows;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PutToken;
 import io.cadastre.server.access.Permissions;
@@ -82,10 +81,6 @@ public final class CreateTokenOperation implements Operation {
   public Plan plan(PlanContext context) {
     Permissions.checkSuperuser(context.caller(), "create tokens");
     AppliedView view = context.view();
-    if (view.formatLevel() < FormatVersion.TOKENS) {
-      throw new MetadataException(
-          ErrorCode.UNSUPPORTED, "Some masters run a release without tokens; upgrade them first");
-    }
     TokenTable tokens = view.image(TokenRows.TABLE);
     if (tokens.byId(request.getId()).isPresent()) {
       throw new MetadataException(

@@ -8,7 +8,6 @@ import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.server.access.Resolution;
@@ -48,13 +47,6 @@ public final class DeleteFilesOperation implements Operation {
   @Override
   public Plan plan(PlanContext context) {
     AppliedView view = context.view();
-    if (view.formatLevel() < FormatVersion.BATCH_DELETES) {
-      throw MetadataException.invalid(
-          "paths",
-          "a delete of several files needs format level "
-              + FormatVersion.BATCH_DELETES
-              + "; upgrade all masters, or make one call for each file");
-    }
     MountPoint mount = files.mount(stores, path -> MountRules.writable(view.mounts(), path));
     Map<NamespacePath, String> fingerprints = new LinkedHashMap<>();
     List<JournalRecord> records = new ArrayList<>();

@@ -11,7 +11,6 @@ import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.raft.JournalWriter;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.server.access.PathLists;
 import io.cadastre.server.access.Permissions;
@@ -145,10 +144,7 @@ public final class InvalidateOperation implements Operation {
   private List<JournalRecord> records(AppliedView view, MountResolution target, Resolution found) {
     long mountId = target.mount().mountId();
     // Another mount or cluster may know a directory that this one has not loaded.
-    boolean hasEntries =
-        !recursive
-            && (found.isDirectory()
-                || (!found.exists() && view.formatLevel() >= FormatVersion.DIRECTORY_CHANGES));
+    boolean hasEntries = !recursive && (found.isDirectory() || !found.exists());
     List<JournalRecord> records =
         new ArrayList<>(
             hasEntries

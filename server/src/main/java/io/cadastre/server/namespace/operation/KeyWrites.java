@@ -8,7 +8,6 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.server.access.PathLists;
 import io.cadastre.server.access.PathResolver;
@@ -48,11 +47,6 @@ public final class KeyWrites {
    */
   public static void checkWritable(AppliedView view, MountPoint mount) {
     MountRules.writable(view.mounts(), mount.path());
-    if (view.formatLevel() < FormatVersion.KEYS) {
-      throw new MetadataException(
-          ErrorCode.UNSUPPORTED,
-          "Writing keys needs format level " + FormatVersion.KEYS + "; upgrade all masters first");
-    }
     if (!KeyLeases.areChangesRecorded(view, mount)) {
       throw new MetadataException(
           ErrorCode.UNAVAILABLE,

@@ -11,7 +11,6 @@ import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.HiddenRows;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PutMount;
@@ -88,10 +87,6 @@ public final class MountOperation implements Operation {
   @Override
   public Plan plan(PlanContext context) {
     Permissions.checkSuperuser(context.caller(), "mount a store");
-    MountRules.checkOptionLevels(options, context.view().formatLevel());
-    if (setsOwnership()) {
-      MountOwnership.requireLevel(context.view().formatLevel());
-    }
     Resolution target = context.resolve(path);
     MountTable mounts = context.view().mounts();
     if (mounts.isMountPoint(path)) {
@@ -125,13 +120,11 @@ public final class MountOperation implements Operation {
     private final PlanContext context;
     private final Resolution target;
     private final MountTable mounts;
-    private final long formatLevel;
 
     RootRead(PlanContext context, Resolution target, MountTable mounts) {
       this.context = context;
       this.target = target;
       this.mounts = mounts;
-      this.formatLevel = context.view().formatLevel();
     }
 
     @Override
@@ -148,13 +141,6 @@ public final class MountOperation implements Operation {
           MountOwnership.requireNoOwners(store);
         }
         boolean objectStore = StoreKinds.declaresObjectStore(stores, location.uri(), store);
-        if (objectStore && formatLevel < FormatVersion.OBJECT_STORES) {
-          throw new MetadataException(
-              ErrorCode.UNSUPPORTED,
-              "Object stores other than S3 need format level "
-                  + FormatVersion.OBJECT_STORES
-                  + ". Upgrade all masters, and leave cadastre.master.journal.format.raise on");
-        }
         store.checkMount(request.getWritable(), deadline);
         stores.checkEvents(location.uri(), options, deadline);
         String identity = store.rootIdentity(deadline);
@@ -173,7 +159,7 @@ public final class MountOperation implements Operation {
                   MountedFileSystems.place(store, options, deadline),
                   MountPointInode.row(
                       context, target, present.status(), StoreRows.Holds.of(store), request),
-                  !store.supportsOwnership() && formatLevel >= FormatVersion.MOUNT_OWNERSHIP,
+                  !store.supportsOwnership(),
                   notice(store, location, deadline)));
         }
         if (root instanceof StoreLookup.Unknown unknown) {

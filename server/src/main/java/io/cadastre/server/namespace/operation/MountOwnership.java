@@ -5,7 +5,6 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.mount.MountOption;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.ufs.spi.UfsSettings;
 import io.cadastre.ufs.spi.UnderFileSystem;
@@ -52,19 +51,6 @@ final class MountOwnership {
 
   static boolean hasOption(List<MountOption> options) {
     return options.stream().anyMatch(option -> option.name().equals(MountOption.INHERIT));
-  }
-
-  /** A master of an older release cannot open a mount that has the option. */
-  static void requireLevel(long formatLevel) {
-    if (formatLevel < FormatVersion.MOUNT_OWNERSHIP) {
-      throw new MetadataException(
-          ErrorCode.UNSUPPORTED,
-          "A mount's owner, group, mode and "
-              + MountOption.INHERIT
-              + " need format level "
-              + FormatVersion.MOUNT_OWNERSHIP
-              + ". Upgrade all masters, and leave cadastre.master.journal.format.raise on");
-    }
   }
 
   static void requireNoOwners(UnderFileSystem store) {

@@ -1,7 +1,6 @@
 package io.cadastre.server.namespace.operation;
 
 import io.cadastre.core.api.ErrorInfos;
-import io.cadastre.core.bucket.S3Product;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountOption;
@@ -9,26 +8,17 @@ import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.path.NamespacePath;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.server.mount.Exclusions;
 import io.cadastre.server.mount.InactiveMounts;
 import io.cadastre.server.mount.NameStates;
 import io.cadastre.ufs.spi.UfsLocation;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What mounts forbid. Stateless. */
 final class MountRules {
-  private static final Map<String, Integer> OPTION_LEVELS =
-      Map.of(
-          MountOption.EXCLUDE,
-          FormatVersion.EXCLUSIONS,
-          S3Product.OPTION,
-          FormatVersion.OBJECT_STORES);
-
   private MountRules() {}
 
   /**
@@ -106,26 +96,6 @@ final class MountRules {
             exclusions(set).flatMap(names -> Exclusions.doubts(names).stream()), Stream.of(ofStore))
         .filter(text -> !text.isEmpty())
         .collect(Collectors.joining(". "));
-  }
-
-  /**
-   * Refuses the options that a master of an earlier release would ignore or reject.
-   *
-   * @throws MetadataException UNSUPPORTED
-   */
-  static void checkOptionLevels(List<MountOption> set, long formatLevel) {
-    for (MountOption option : set) {
-      int needed = OPTION_LEVELS.getOrDefault(option.name(), 0);
-      if (formatLevel < needed) {
-        throw new MetadataException(
-            ErrorCode.UNSUPPORTED,
-            "The option "
-                + option.name()
-                + " needs format level "
-                + needed
-                + "; upgrade all masters first");
-      }
-    }
   }
 
   private static Stream<String> exclusions(List<MountOption> options) {

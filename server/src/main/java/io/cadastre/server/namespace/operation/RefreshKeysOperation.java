@@ -58,7 +58,7 @@ final class RefreshKeysOperation implements Operation {
     List<JournalRecord> records = new ArrayList<>(Invalidations.ofFile(context.view(), file));
     if (request.getStalePlan()) {
       long jobRoot = history.jobRoot(user, file, key.mount().path());
-      records.addAll(EvidenceRule.outdatedSubtree(context.view(), jobRoot, 0));
+      records.addAll(EvidenceRule.outdatedSubtree(jobRoot, 0));
     }
     return records;
   }

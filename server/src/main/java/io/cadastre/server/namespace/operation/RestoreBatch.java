@@ -9,9 +9,7 @@ import io.cadastre.core.api.proto.RestoreState;
 import io.cadastre.core.api.proto.RestoredEntry;
 import io.cadastre.core.api.proto.RestoredHidden;
 import io.cadastre.core.api.proto.RestoredMount;
-import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.core.inode.InodeAcls;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
@@ -19,7 +17,6 @@ import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.HiddenRows;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PutMount;
@@ -108,11 +105,7 @@ final class RestoreBatch {
    *
    * @param store empty outside mounts, and if the store is not to be checked
    */
-  void add(AppliedView view, RestoredEntry saved, Optional<StoreProbe> store) {
-    RestoredEntry entry =
-        view.formatLevel() < FormatVersion.ACLS
-            ? saved.toBuilder().setBody(InodeAcls.without(saved.getBody())).build()
-            : saved;
+  void add(AppliedView view, RestoredEntry entry, Optional<StoreProbe> store) {
     Parent parent = parentsByDepth.getOrDefault(entry.getDepth() - 1, firstParent);
     parentsByDepth.remove(entry.getDepth());
     RestoreOutcome outcome =
@@ -244,15 +237,6 @@ final class RestoreBatch {
    * Restores the permissions of excluded entries, except for names that the directory has by now.
    */
   private void restoreHidden(AppliedView view, Parent directory, RestoredEntry entry) {
-    if (entry.getHiddenCount() > 0 && view.formatLevel() < FormatVersion.HIDDEN_ENTRIES) {
-      throw new MetadataException(
-          ErrorCode.UNSUPPORTED,
-          "The permissions of the excluded entries in "
-              + directory.path()
-              + " need format level "
-              + FormatVersion.HIDDEN_ENTRIES
-              + "; upgrade all masters first");
-    }
     List<Long> parents = new ArrayList<>(List.of(directory.id()));
     boolean isTaken = false;
     for (RestoredHidden hidden : entry.getHiddenList()) {

@@ -122,10 +122,8 @@ final class RowInspection implements Inspection {
     long id = InodeRow.id(row);
     // A directory that has moved here was not checked, however old its rows are.
     long checked = checkedAbove > 0 && !hasMoved(view, id, checkedAbove) ? checkedAbove : 0;
-    TotalsRow totals = view.hasTotals() ? view.totals(id) : null;
-    if (checked > 0
-        && totals != null
-        && Math.max(InodeRow.changeIndex(row), totals.changeIndex()) <= checked) {
+    TotalsRow totals = view.totals(id);
+    if (checked > 0 && Math.max(InodeRow.changeIndex(row), totals.changeIndex()) <= checked) {
       return;
     }
     InodeAccess access = InodeAccess.of(InodeRow.body(row));
@@ -137,7 +135,7 @@ final class RowInspection implements Inspection {
       }
       rule.checkDirectory(path, access);
     }
-    if (totals == null || totals.directories() > 0 || rule.checksEntries(access)) {
+    if (totals.directories() > 0 || rule.checksEntries(access)) {
       levels.push(new Level(path, id, access, checked));
     }
   }

@@ -117,7 +117,7 @@ public final class SetAttributesOperation implements Operation {
     }
     InodeBody changed = changed(body, mount.isPresent());
     if (request.hasOwner() || request.hasGroup() || request.hasMode()) {
-      changed = KeptDirectories.chosen(context.view(), mount, changed);
+      changed = KeptDirectories.chosen(mount, changed);
     }
     UfsAttributes attributes = storeAttributes();
     Optional<MountResolution> writable = changedMount(context.view().mounts(), attributes);
@@ -197,7 +197,7 @@ public final class SetAttributesOperation implements Operation {
   /** The saved permissions of an excluded or deleted entry after this change. */
   InodeBody ofSaved(AppliedView view, Caller caller, InodeBody saved) {
     checkAllowed(caller, saved);
-    return KeptDirectories.chosen(view, view.mounts().resolve(path), changed(saved, true));
+    return KeptDirectories.chosen(view.mounts().resolve(path), changed(saved, true));
   }
 
   /**

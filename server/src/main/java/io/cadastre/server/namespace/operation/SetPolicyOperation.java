@@ -112,7 +112,7 @@ public final class SetPolicyOperation implements Operation {
         .resolver()
         .resolveUnlessBelowFile(view, path, context.caller())
         .filter(found -> found.isDirectory() && InodeRow.childCount(found.row()) == 0)
-        .map(empty -> EvidenceRule.outdatedListing(view, empty.id()))
+        .map(empty -> EvidenceRule.outdatedListing(empty.id()))
         .orElseGet(() -> List.of(Invalidations.ofPath(view, path)));
   }
 

@@ -2,12 +2,10 @@ package io.cadastre.server.namespace.operation;
 
 import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.api.proto.SetReadOnly;
-import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.ReadOnlyRow;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.ReadOnlySwitch;
 import io.cadastre.server.access.Permissions;
 import io.cadastre.server.lock.LockRequest;
@@ -56,15 +54,6 @@ public final class SetReadOnlyOperation implements Operation {
     AppliedView view = context.view();
     if (view.image(ReadOnlyRow.TABLE).getOn() == on) {
       return new Plan.Nothing(Done.getDefaultInstance());
-    }
-    if (view.formatLevel() < FormatVersion.READ_ONLY_SWITCH) {
-      throw new MetadataException(
-              ErrorCode.UNSUPPORTED,
-              "The read-only switch needs format level "
-                  + FormatVersion.READ_ONLY_SWITCH
-                  + ", so the cluster is still writable. Upgrade all masters, and leave"
-                  + " cadastre.master.journal.format.raise on")
-          .with("format level", view.formatLevel());
     }
     ReadOnlySwitch position =
         ReadOnlySwitch.newBuilder()

@@ -10,7 +10,6 @@ import io.cadastre.core.json.Json;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.core.shell.ShellWords;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.PutTask;
 import io.cadastre.server.access.Permissions;
@@ -60,11 +59,6 @@ public final class StartRestoreOperation implements Operation {
   public Plan plan(PlanContext context) {
     Permissions.checkSuperuser(context.caller(), "restore a subtree");
     AppliedView view = context.view();
-    if (view.formatLevel() < FormatVersion.RESTORE_TASKS) {
-      throw new MetadataException(
-          ErrorCode.UNSUPPORTED,
-          "Some masters run a release that cannot restore a subtree; upgrade them first");
-    }
     List<PutTask> earlier =
         TaskRows.all(view).stream()
             .filter(task -> !task.getRestore().isEmpty() && task.getPath().equals(path.toString()))

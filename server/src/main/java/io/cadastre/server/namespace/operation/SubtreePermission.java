@@ -64,8 +64,7 @@ final class SubtreePermission {
       return Optional.of(stores.inspectRemoval(writable.get(), top.path(), rule));
     }
     RowInspection rows = new RowInspection(view, rule, top, wantedIfEmpty(mounted), checkedIndex);
-    // Without totals, a later plan could not tell what has changed since an inspection.
-    long maxRows = view.hasTotals() ? ROWS_UNDER_LOCKS << inspections++ : Long.MAX_VALUE;
+    long maxRows = ROWS_UNDER_LOCKS << inspections++;
     return rows.advance(view, maxRows) ? Optional.empty() : Optional.of(rows);
   }
 

@@ -97,10 +97,6 @@ public final class UpdateMountOperation implements Operation {
   public Plan plan(PlanContext context) {
     Permissions.checkSuperuser(context.caller(), "change a mount");
     MountPoint mount = existing(context.view(), path);
-    if (setsInheritance()) {
-      MountOwnership.requireLevel(context.view().formatLevel());
-    }
-    MountRules.checkOptionLevels(set, context.view().formatLevel());
     Map<String, String> options = new LinkedHashMap<>();
     mount.options().forEach(option -> options.put(option.name(), option.value()));
     set.forEach(option -> options.put(option.name(), option.value()));

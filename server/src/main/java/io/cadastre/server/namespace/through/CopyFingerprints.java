@@ -5,7 +5,6 @@ import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.raft.JournalWriter;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.OpenIntent;
@@ -83,8 +82,7 @@ final class CopyFingerprints {
         lastKey = copy.key();
       }
       finished = page.last();
-      foundOthers |=
-          finished && view.hasTotals() && knownFiles < view.totals(RenameLook.id(rename)).files();
+      foundOthers |= finished && knownFiles < view.totals(RenameLook.id(rename)).files();
     }
     return new Steps.Continue(updates, List.copyOf(discoveries));
   }
@@ -160,7 +158,6 @@ final class CopyFingerprints {
     }
     InodeBody kept =
         versions.kept(
-            view,
             view.mounts().byId(rename.getMountId()).orElseThrow(),
             UfsPath.child(rename.getStorePaths(0), copy.path()),
             known.row());
@@ -172,17 +169,16 @@ final class CopyFingerprints {
             kept);
     if (!sameFingerprint
         || StoreTimes.differ(copy.status(), known.row(), body, store.supportsModificationTimes())) {
-      return List.of(
-          update(view, known, StoreRows.moved(row, copy.status(), StoreRows.Holds.of(store))));
+      return List.of(update(known, StoreRows.moved(row, copy.status(), StoreRows.Holds.of(store))));
     }
     // A time that a user has set stays.
-    return kept.equals(body) ? List.of() : List.of(update(view, known, row));
+    return kept.equals(body) ? List.of() : List.of(update(known, row));
   }
 
-  private static JournalRecord update(AppliedView view, SubtreeRows.Entry known, byte[] row) {
+  private static JournalRecord update(SubtreeRows.Entry known, byte[] row) {
     JournalRecord.Builder update =
         Records.update(known.parentId(), known.name(), InodeRow.id(row), row).toBuilder();
-    update.getUpdateInodeBuilder().setCopied(view.formatLevel() >= FormatVersion.CONTENT_VERSIONS);
+    update.getUpdateInodeBuilder().setCopied(true);
     return update.build();
   }
 

@@ -27,7 +27,7 @@ import java.util.Optional;
 /**
  * Removes a file, an empty directory, or a directory with everything in it. A directory that is not
  * empty is first compared with what is known here, unless that was asked not to be done: the store
- * must hold nothing else. From format level 5, {@link DeleteSteps} deletes subtrees.
+ * must hold nothing else. {@link DeleteSteps} deletes subtrees.
  */
 final class DeleteChange implements StoreWrite {
   private final MountedFileSystems mounted;
@@ -36,7 +36,6 @@ final class DeleteChange implements StoreWrite {
   private final InodeBody body;
   private final boolean subtree;
   private final boolean unchecked;
-  private final boolean inSteps;
   private final List<JournalRecord> records;
 
   DeleteChange(
@@ -45,7 +44,6 @@ final class DeleteChange implements StoreWrite {
       Resolution target,
       boolean recursive,
       boolean unchecked,
-      boolean mayStep,
       List<JournalRecord> records) {
     this.mounted = mounted;
     this.mount = mount;
@@ -53,7 +51,6 @@ final class DeleteChange implements StoreWrite {
     this.body = target.body();
     this.subtree = recursive && body.getKind() == InodeKind.DIRECTORY;
     this.unchecked = unchecked;
-    this.inSteps = subtree && mayStep;
     this.records = List.copyOf(records);
   }
 
@@ -66,7 +63,7 @@ final class DeleteChange implements StoreWrite {
   public OpenIntent.Builder intent() {
     boolean directory = body.getKind() == InodeKind.DIRECTORY;
     OpenIntent.Builder intent = OpenIntent.newBuilder();
-    if (inSteps) {
+    if (subtree) {
       intent.setProgress(IntentProgress.getDefaultInstance()).setUnchecked(unchecked);
     }
     return intent
@@ -86,7 +83,7 @@ final class DeleteChange implements StoreWrite {
 
   @Override
   public Optional<Steps> steps() {
-    return inSteps
+    return subtree
         ? Optional.of(new DeleteSteps(mounted, IntentProgress.getDefaultInstance()))
         : Optional.empty();
   }
@@ -96,14 +93,7 @@ final class DeleteChange implements StoreWrite {
     FencedStore store = new FencedStore(mounted, mount.mount(), call);
     String storePath = mount.relativePath();
     try {
-      if (subtree) {
-        if (!unchecked) {
-          refuseUnknown(store, storePath);
-        }
-        store.deleteRecursive(storePath);
-      } else {
-        store.delete(storePath, body.getFingerprint().isEmpty() ? null : body.getFingerprint());
-      }
+      store.delete(storePath, body.getFingerprint().isEmpty() ? null : body.getFingerprint());
     } catch (UfsException e) {
       if (e.kind() != Kind.ABSENT) {
         throw store.failure(error(e));
@@ -111,15 +101,6 @@ final class DeleteChange implements StoreWrite {
       // Another program has deleted it, or an incomplete file was never written.
     }
     return Conclusion.of(Ending.CONFIRMED);
-  }
-
-  private void refuseUnknown(FencedStore store, String storePath) {
-    SubtreeComparison.Result result =
-        new SubtreeComparison(storePath, body.getId())
-            .compare(store, path.toString(), store.call().callerDeadlineNanos());
-    if (result.difference() != null) {
-      throw outOfSync(result.difference(), path);
-    }
   }
 
   static MetadataException outOfSync(String difference, Object path) {

@@ -4,8 +4,6 @@ import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
-import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.effects.Conclusion;
@@ -71,13 +69,8 @@ final class ExpireChange implements StoreRead {
                       ? List.of(Discovery.otherEntry(parentId, path.name()))
                       : List.of()));
     }
-    boolean abandoned;
-    try (AppliedView view = call.view()) {
-      // An object appears only when its upload has ended.
-      abandoned =
-          !StoreKinds.hasOnlyPrefixes(mount.mount(), store.raw())
-              && view.formatLevel() >= FormatVersion.CONTENT_VERSIONS;
-    }
+    // An object appears only when its upload has ended.
+    boolean abandoned = !StoreKinds.hasOnlyPrefixes(mount.mount(), store.raw());
     // The file may be another program's, which has repeated the dead writer's job.
     return new Result(
         CompleteChange.completed(path, parentId, row, abandoned, nowMillis),

@@ -5,7 +5,6 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountOption;
 import io.cadastre.core.mount.MountPoint;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.server.mount.Exclusions;
 import io.cadastre.server.mount.MountedFileSystems;
@@ -265,9 +264,7 @@ final class FencedStore {
       throw failure(
           new MetadataException(
               ErrorCode.UNSUPPORTED,
-              "This mount changes its store as the caller, which needs format level "
-                  + FormatVersion.INTENT_USERS
-                  + "; finish the upgrade of all masters"));
+              "This mount changes its store as the caller, whom the intent of an older release does not name"));
     }
     // The request has its own deadline, not the caller's: completing it is better than settling it.
     // It starts before the lease check, so that a pause between the two cannot extend it.

@@ -59,7 +59,7 @@ record LastEntries(FencedStore store, MountPoint mount) {
           parent ->
               parent.isEmpty()
                   || !store.raw().impliesDirectory(parent)
-                  || (view.hasTotals() && keepsKnownFile(view, parent, leaving)));
+                  || keepsKnownFile(view, parent, leaving));
     }
     contended.stream().filter(parent -> wouldVanish(parent, leaving)).forEach(store::keepDirectory);
   }

@@ -26,7 +26,7 @@ record MissingMarkers(Map<Long, String> storePaths) {
   static final MissingMarkers NONE = new MissingMarkers(Map.of());
 
   static MissingMarkers of(AppliedView view, MountPoint mount, Resolution... entries) {
-    if (!mount.isBucket() || !view.hasTotals()) {
+    if (!mount.isBucket()) {
       return NONE;
     }
     NameStates names = NameStates.of(mount);

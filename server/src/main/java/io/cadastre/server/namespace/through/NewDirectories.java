@@ -87,7 +87,7 @@ final class NewDirectories {
       AppliedView view, MountPoint mount, UnderFileSystem store, List<Resolution> targets) {
     boolean implied =
         !targets.isEmpty()
-            && ImpliedDirectories.areAllowed(view, mount)
+            && mount.isS3()
             && targets.stream()
                 .allMatch(target -> store.impliesDirectory(target.path().relativeTo(mount.path())));
     return implied ? Optional.of(new NewDirectories(view, mount, targets)) : Optional.empty();

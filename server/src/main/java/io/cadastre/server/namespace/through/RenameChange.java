@@ -38,8 +38,7 @@ import java.util.Optional;
  * Renames within one store. A replacing rename is one call of the store, so a failure never leaves
  * the destination missing.
  *
- * <p>From format level 5, {@link RenameSteps} renames directories and large files in a store that
- * copies.
+ * <p>{@link RenameSteps} renames directories and large files in a store that copies.
  */
 final class RenameChange implements StoreWrite {
   private final MountedFileSystems mounted;
@@ -60,8 +59,7 @@ final class RenameChange implements StoreWrite {
       Resolution source,
       Resolution destination,
       RenameRecords records,
-      PlanContext context,
-      boolean mayStep) {
+      PlanContext context) {
     this.mounted = mounted;
     this.from = from;
     this.to = to;
@@ -70,9 +68,7 @@ final class RenameChange implements StoreWrite {
     this.body = source.body();
     this.markers = MissingMarkers.of(context.view(), from.mount(), source, destination);
     this.inSteps =
-        mayStep
-            && !body.getIncomplete()
-            && needsSteps(mounted.of(from.mount()).store(), destination);
+        !body.getIncomplete() && needsSteps(mounted.of(from.mount()).store(), destination);
     this.replaced = destination.exists() ? destination.body() : null;
     this.records =
         records.withRow(
@@ -81,7 +77,7 @@ final class RenameChange implements StoreWrite {
                 InodeRow.mtimeMillis(source.row()),
                 context.nowMillis(),
                 new ContentVersions(mounted)
-                    .kept(context.view(), from.mount(), from.relativePath(), source.row())));
+                    .kept(from.mount(), from.relativePath(), source.row())));
   }
 
   private boolean needsSteps(UnderFileSystem store, Resolution target) {

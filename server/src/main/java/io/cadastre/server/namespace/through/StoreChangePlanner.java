@@ -7,7 +7,6 @@ import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.server.access.Resolution;
@@ -273,8 +272,7 @@ public final class StoreChangePlanner implements StoreAccess {
     } else {
       bare.deleteFiles(mount.mount());
     }
-    return new DeleteChange(
-        mounted, mount, target, recursive, unchecked, mayStep(context), records);
+    return new DeleteChange(mounted, mount, target, recursive, unchecked, records);
   }
 
   @Override
@@ -290,12 +288,7 @@ public final class StoreChangePlanner implements StoreAccess {
     } else {
       bare.renameFile(from.mount());
     }
-    return new RenameChange(
-        mounted, from, to, source, destination, records, context, mayStep(context));
-  }
-
-  private static boolean mayStep(PlanContext context) {
-    return context.view().formatLevel() >= FormatVersion.INTENT_STEPS;
+    return new RenameChange(mounted, from, to, source, destination, records, context);
   }
 
   @Override

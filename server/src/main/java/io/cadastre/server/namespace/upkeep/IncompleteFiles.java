@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds files that were not completed within their TTL, and ends them by ordinary locked
- * operations. Once per interval it reads the index of incomplete files, or all rows while the view
- * has no totals. It reads in small pieces, each from its own view, at a bounded rate.
+ * operations. Once per interval it reads the index of incomplete files. It reads in small pieces,
+ * each from its own view, at a bounded rate.
  */
 public final class IncompleteFiles implements LeaderTask {
   private static final Logger LOG = LoggerFactory.getLogger(IncompleteFiles.class);
@@ -99,15 +99,12 @@ public final class IncompleteFiles implements LeaderTask {
   /** Looks at one piece; returns where the next one begins, or null at the end. */
   private static byte[] scan(AppliedView view, byte[] from, long oldest, List<Expired> expired) {
     int rows = 0;
-    // Both have the same keys, so a round can continue in the index once that is complete.
-    boolean indexed = view.hasTotals();
-    try (RowCursor cursor =
-        indexed ? view.incompleteFiles(from) : view.scan(Family.CHILDREN, from, null)) {
+    try (RowCursor cursor = view.incompleteFiles(from)) {
       for (; cursor.valid(); cursor.next()) {
         if (rows++ == PIECE_ROWS || expired.size() == PIECE_FILES) {
           return cursor.key();
         }
-        byte[] row = indexed ? view.get(Family.CHILDREN, cursor.key()) : cursor.value();
+        byte[] row = view.get(Family.CHILDREN, cursor.key());
         if (row == null) {
           continue;
         }

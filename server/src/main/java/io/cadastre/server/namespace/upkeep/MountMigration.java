@@ -4,7 +4,6 @@ import io.cadastre.core.bucket.AwsHosts;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PutMount;
@@ -138,9 +137,7 @@ public final class MountMigration implements LeaderTask {
           return;
         }
         row = view.storedMount(mount.mountId()).toBuilder().setRootIdentity(identity);
-        if (view.formatLevel() >= FormatVersion.STORE_CHANGES) {
-          row.setPlaceRealm(place.realm()).setPlacePath(place.path());
-        }
+        row.setPlaceRealm(place.realm()).setPlacePath(place.path());
       }
       Journaling.append(leadership, Records.of(row.build()));
       LOG.info("The mount {} now has the identity {}", mount.path(), identity);

@@ -3,7 +3,6 @@ package io.cadastre.server.namespace.upkeep;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.server.lock.LockRequest;
@@ -44,10 +43,7 @@ public final class MountPlaces implements LeaderTask {
   public long runOnce(Leadership leadership) throws InterruptedException {
     List<MountPoint> unplaced;
     try (AppliedView view = leadership.view()) {
-      unplaced =
-          view.formatLevel() < FormatVersion.STORE_CHANGES
-              ? List.of()
-              : view.mounts().all().stream().filter(mount -> isUnplaced(view, mount)).toList();
+      unplaced = view.mounts().all().stream().filter(mount -> isUnplaced(view, mount)).toList();
     }
     for (MountPoint mount : unplaced) {
       try {

@@ -7,8 +7,6 @@
  *   <li>{@link io.cadastre.server.namespace.upkeep.IntentSettler} determines the outcome of store
  *       changes.
  *   <li>{@link io.cadastre.server.namespace.upkeep.TreeChanger} changes attributes recursively.
- *   <li>{@link io.cadastre.server.namespace.upkeep.TotalsCounter} counts existing rows for the
- *       totals.
  * </ul>
  *
  * <p>Imports {@code server.transaction}, {@code server.sync}, {@code namespace.through}, {@code

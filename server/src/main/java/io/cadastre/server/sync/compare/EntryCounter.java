@@ -6,7 +6,6 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.journal.store.TotalsRow;
 import io.cadastre.server.access.Resolution;
-import io.cadastre.server.mount.NameStates;
 import io.cadastre.server.sync.freshness.SyncRules;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -14,14 +13,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/**
- * Counts the entries below a directory, and checks for incomplete files. Each answer comes from the
- * directory's totals, or from a walk while the view has none.
- */
+/** Counts the entries below a directory, and checks for incomplete files. */
 public final class EntryCounter {
-  /** Rows that an estimate counts while the cluster has no totals: some tenths of a second. */
-  public static final long MAX_COUNTED_ROWS = 500_000;
-
   private EntryCounter() {}
 
   /** A directory and everything below it. */
@@ -57,35 +50,20 @@ public final class EntryCounter {
     return true;
   }
 
-  /** The size of a subtree; unknown if a walk would need more than this many rows. */
-  public static Size size(AppliedView view, long directoryId, long maxRows) {
-    if (view.hasTotals()) {
-      TotalsRow totals = view.totals(directoryId);
-      return new Size(totals.directories() + 1, totals.files());
-    }
-    long[] counts = {1, 0};
-    boolean all =
-        allRows(
-            view,
-            directoryId,
-            row -> {
-              counts[InodeRow.isDirectory(row) ? 0 : 1]++;
-              return counts[0] + counts[1] - 1 <= maxRows;
-            });
-    return all ? new Size(counts[0], counts[1]) : Size.UNKNOWN;
+  public static Size size(AppliedView view, long directoryId) {
+    TotalsRow totals = view.totals(directoryId);
+    return new Size(totals.directories() + 1, totals.files());
   }
 
   /** The size of a subtree without the mounts in it. */
-  public static Size onMount(AppliedView view, SyncRules rules, Resolution top, long maxRows) {
-    Size size = size(view, top.id(), maxRows);
+  public static Size onMount(AppliedView view, SyncRules rules, Resolution top) {
+    Size size = size(view, top.id());
     for (MountPoint below : view.mounts().mountsBelow(top.path())) {
       // The totals of a nested mount include the mounts inside it, which must not count twice.
       MountPoint around = view.mounts().around(below);
       Optional<Resolution> point = rules.directory(view, below.path());
-      if (size.directories() > 0
-          && point.isPresent()
-          && (around == null || around.path().depth() <= top.path().depth())) {
-        size = size.plus(size(view, point.get().id(), maxRows), -1);
+      if (point.isPresent() && (around == null || around.path().depth() <= top.path().depth())) {
+        size = size.plus(size(view, point.get().id()), -1);
       }
     }
     return size;
@@ -96,12 +74,8 @@ public final class EntryCounter {
    * written. Call it under the directory's lock, so that no such file is created meanwhile.
    */
   public static boolean staysForIncomplete(AppliedView view, SyncDecision decision, byte[] row) {
-    if (!decision.removes() || !InodeRow.isDirectory(row)) {
-      return false;
-    }
-    return view.hasTotals()
-        ? view.totals(InodeRow.id(row)).incompleteFiles() > 0
-        : !allRows(
-            view, InodeRow.id(row), below -> NameStates.describesStore(InodeRow.body(below)));
+    return decision.removes()
+        && InodeRow.isDirectory(row)
+        && view.totals(InodeRow.id(row)).incompleteFiles() > 0;
   }
 }

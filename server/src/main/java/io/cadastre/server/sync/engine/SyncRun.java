@@ -326,7 +326,6 @@ public final class SyncRun {
   private boolean staysForWriter(long id) {
     try (AppliedView view = context.leadership().view()) {
       return context.directory(view, target.path()).filter(top -> top.id() == id).isPresent()
-          && view.hasTotals()
           && view.totals(id).incompleteFiles() > 0;
     }
   }

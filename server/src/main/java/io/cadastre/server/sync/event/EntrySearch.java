@@ -60,12 +60,11 @@ final class EntrySearch {
   }
 
   boolean hasMostlyFiles(Resolution directory) {
-    return view.hasTotals()
-        && 2 * view.totals(directory.id()).directories() < InodeRow.childCount(directory.row());
+    return 2 * view.totals(directory.id()).directories() < InodeRow.childCount(directory.row());
   }
 
-  boolean mayHaveSubdirectories(Resolution directory) {
-    return !view.hasTotals() || view.totals(directory.id()).directories() > 0;
+  boolean hasSubdirectories(Resolution directory) {
+    return view.totals(directory.id()).directories() > 0;
   }
 
   /**
@@ -109,7 +108,7 @@ final class EntrySearch {
   }
 
   private long millis(byte[] row) {
-    return InodeRow.isDirectory(row) && view.hasTotals()
+    return InodeRow.isDirectory(row)
         ? Math.max(InodeRow.mtimeMillis(row), view.totals(InodeRow.id(row)).maxMtimeMillis())
         : InodeRow.mtimeMillis(row);
   }

@@ -6,7 +6,6 @@ import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountTable;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.EventRows;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PutEventSource;
@@ -96,10 +95,9 @@ public final class EventSources implements LeaderTask {
     return PERIOD_MILLIS;
   }
 
-  /** The mounts; empty if the cluster's format level does not support events yet. */
   private static MountTable mounts(Leadership leadership) {
     try (AppliedView view = leadership.view()) {
-      return view.formatLevel() < FormatVersion.STORE_EVENTS ? MountTable.empty() : view.mounts();
+      return view.mounts();
     }
   }
 

@@ -6,13 +6,11 @@ import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.record.proto.StoreChanged;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.server.access.Resolution;
-import io.cadastre.server.effects.ChangedPlaces;
 import io.cadastre.server.mount.EventSourceLimit;
 import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.mount.NameStates;
@@ -166,7 +164,7 @@ final class MountedPlaces {
         StorePlace place = new StorePlace(name, event.place().path());
         if (roots.values().stream().anyMatch(place::intersects)) {
           changed.add(place);
-          changes.add(change(view, place, event));
+          changes.add(change(place, event));
           if (event.scope() == StoreEvents.Scope.REMOVED) {
             removed.add(place);
           }
@@ -201,13 +199,13 @@ final class MountedPlaces {
             new StorePlace(event.place().realm(), directory), StoreEvents.Scope.ENTRIES));
   }
 
-  private static StoreChanged change(AppliedView view, StorePlace place, StoreEvents.Change event) {
+  private static StoreChanged change(StorePlace place, StoreEvents.Change event) {
     if (event.scope() == StoreEvents.Scope.ENTRIES) {
-      return ChangedPlaces.withEntries(view, InvalidationWriter.changed(place, false));
+      return InvalidationWriter.changed(place, false).toBuilder().setEntries(true).build();
     }
     StoreChanged change =
         InvalidationWriter.changed(place, event.scope() == StoreEvents.Scope.SUBTREE);
-    return event.fileOnly() && view.formatLevel() >= FormatVersion.FILE_EVENTS
+    return event.fileOnly()
         ? change.toBuilder()
             .setFile(
                 event.scope() == StoreEvents.Scope.REMOVED

@@ -164,7 +164,7 @@ final class SamplePicker {
   private List<Sample> parts(Resolution top) {
     List<Resolution> newest = newestDirectories(top);
     List<Resolution> leaves =
-        newest.stream().filter(found -> !search.mayHaveSubdirectories(found)).limit(2).toList();
+        newest.stream().filter(found -> !search.hasSubdirectories(found)).limit(2).toList();
     Stream<Resolution> parents =
         leaves.stream()
             .filter(leaf -> !leaf.path().equals(top.path()))
@@ -190,7 +190,7 @@ final class SamplePicker {
     while (!open.isEmpty() && found.size() < Math.max(MIN_DIRECTORIES, ROUNDS * requests)) {
       Optional<Resolution> next = directory(open.remove().path());
       next.ifPresent(found::add);
-      next.filter(search::mayHaveSubdirectories)
+      next.filter(search::hasSubdirectories)
           .map(above -> search.newest(above, true))
           .ifPresent(open::addAll);
     }
@@ -199,9 +199,7 @@ final class SamplePicker {
 
   /** A small subtree of a bucket takes one flat listing. */
   private Optional<Sample> whole(Resolution top, int pages) {
-    if (!mount.isBucket()
-        || !view.hasTotals()
-        || !freshness.marks().wasLoaded(view, top, mount.path(), SyncDepth.ALL)) {
+    if (!mount.isBucket() || !freshness.marks().wasLoaded(view, top, mount.path(), SyncDepth.ALL)) {
       return Optional.empty();
     }
     TotalsRow totals = view.totals(top.id());

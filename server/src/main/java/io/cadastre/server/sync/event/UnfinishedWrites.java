@@ -5,7 +5,6 @@ import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.core.time.Backoff;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.PutEventSource;
 import io.cadastre.journal.record.proto.StoreChanged;
 import io.cadastre.journal.store.Family;
@@ -108,9 +107,7 @@ final class UnfinishedWrites {
                               : next(view, place, write, nowMillis)));
       oldestIndex = writes.values().stream().mapToLong(Write::index).min().orElse(0);
     }
-    if (view.formatLevel() >= FormatVersion.UNFINISHED_WRITES) {
-      row.setUnfinishedIndex(oldestIndex);
-    }
+    row.setUnfinishedIndex(oldestIndex);
     return places.changes(view, due.stream().map(place -> new Change(place, Scope.ENTRY)).toList());
   }
 

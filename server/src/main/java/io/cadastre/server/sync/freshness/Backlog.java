@@ -137,8 +137,7 @@ public record Backlog(SyncRules rules, Marks marks, KeyHistory keys, CreatedDire
   private Optional<List<String>> candidatesAfterMark(
       AppliedView view, MountPoint mount, Resolution directory, long handledIndex) {
     Marks.Covering all = marks.covering(view, directory, mount.path(), SyncDepth.ALL);
-    if (!all.invalidated()
-        || (view.hasTotals() && view.totals(directory.id()).directories() == 0)) {
+    if (!all.invalidated() || view.totals(directory.id()).directories() == 0) {
       return Optional.of(List.of());
     }
     return marks.changedSubdirectories(

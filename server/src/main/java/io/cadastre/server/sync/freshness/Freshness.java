@@ -153,7 +153,6 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
   private boolean isListingCheaper(AppliedView view, Query query, long parts) {
     return parts > FEW_PARTS
         && query.depth() == SyncDepth.ALL
-        && view.hasTotals()
         && rules
             .read(view, query)
             .filter(top -> top.isDirectory() && top.mount().mount().isBucket())
@@ -196,9 +195,7 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
 
   /** A directory without subdirectories is covered by its listing. */
   private static boolean isLeaf(AppliedView view, Read read) {
-    return read.isDirectory()
-        && view.hasTotals()
-        && view.totals(read.target().id()).directories() == 0;
+    return read.isDirectory() && view.totals(read.target().id()).directories() == 0;
   }
 
   private Covering covering(AppliedView view, Read read, SyncDepth depth) {

@@ -13,7 +13,6 @@ import io.cadastre.server.access.Resolution;
 import io.cadastre.server.cache.DirectoryFacts;
 import io.cadastre.server.cache.DirectoryState;
 import io.cadastre.server.cache.Overrides;
-import io.cadastre.server.effects.Invalidations;
 import io.cadastre.server.transaction.Failpoints;
 import java.util.ArrayList;
 import java.util.List;
@@ -289,8 +288,7 @@ public final class Marks {
     }
     long top = read.target().id();
     boolean small =
-        view.hasTotals()
-            && view.totals(top).directories() <= MAX_RELISTED_DIRECTORIES
+        view.totals(top).directories() <= MAX_RELISTED_DIRECTORIES
             && view.totals(top).files() <= MAX_RELISTED_FILES;
     return small ? this : new Marks(facts, marks, failpoints, true, top);
   }
@@ -361,9 +359,6 @@ public final class Marks {
    */
   public Optional<List<String>> changedSubdirectories(
       AppliedView view, long directoryId, long invalidAfter, long arrivedAfter) {
-    if (!Invalidations.hasEvidence(view)) {
-      return Optional.empty();
-    }
     Optional<List<String>> invalid = facts.invalidBelow().since(directoryId, invalidAfter);
     Optional<List<String>> arrived = facts.arrivedBelow().since(directoryId, arrivedAfter);
     if (arrived.isEmpty()

@@ -120,7 +120,7 @@ public record PatternStep(Query whole, NamespacePath directory, int level) {
       AppliedView view, SyncRules rules, String after, long maxKeysBefore) {
     List<Match> matches = new ArrayList<>();
     Long id = rules.directoryId(view, directory).orElse(null);
-    if (id == null || (view.hasTotals() && view.totals(id).directories() == 0)) {
+    if (id == null || view.totals(id).directories() == 0) {
       return matches;
     }
     NamePattern names = pattern().at(level);

@@ -140,9 +140,7 @@ public record KeyAccess(AppliedView view, PathResolver resolver, Caller caller) 
   /** Whether a directory below this one may refuse a listing. */
   public boolean mayBeClosedBelow(long directoryId) {
     return !caller.superuser()
-        && (view.hasHidden()
-            || !view.hasTotals()
-            || view.totals(directoryId).closedDirectories() > 0);
+        && (view.hasHidden() || view.totals(directoryId).closedDirectories() > 0);
   }
 
   /** Whether an excluded or deleted directory may refuse a listing. No total counts those. */

@@ -111,7 +111,7 @@ public record KeyFreshness(
 
   private boolean hasChangedBelow(long directoryId, KeyMark mark) {
     return SyncRow.of(view, directoryId).belowIndex() > mark.getStateIndex()
-        || (view.hasTotals() && view.totals(directoryId).changeIndex() > mark.getAppliedIndex());
+        || view.totals(directoryId).changeIndex() > mark.getAppliedIndex();
   }
 
   private boolean holdsIncompleteFile(long directoryId) {

@@ -8,7 +8,6 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PutSkipped;
 import io.cadastre.journal.record.proto.PutSyncMark;
-import io.cadastre.server.effects.Invalidations;
 import io.cadastre.server.effects.KeyLeases;
 import io.cadastre.server.effects.SkippedEntries;
 import io.cadastre.server.sync.compare.SyncDecision;
@@ -59,9 +58,6 @@ public final class Ledger implements AutoCloseable {
   /** Whether apply has recorded the changes of this mount's keys since the run began. */
   private final boolean marksKeys;
 
-  /** Whether reads learn of skipped entries from the journal, and not from this run. */
-  public final boolean recordsSkipped;
-
   private volatile boolean trusted = true;
   private final AtomicLong oldestSkipped = new AtomicLong(Long.MAX_VALUE);
 
@@ -89,7 +85,6 @@ public final class Ledger implements AutoCloseable {
     this.maxIds = Math.min(MAX_IDS, context.settings().deletesInMemory() / 2);
     this.deletes = new DeleteCollector(context, target);
     this.unfinished = new UnfinishedListings(context, target);
-    this.recordsSkipped = SkippedEntries.areRecorded(view);
     this.marksKeys = KeyLeases.areChangesRecorded(view, target.mount());
   }
 
@@ -330,12 +325,7 @@ public final class Ledger implements AutoCloseable {
   private void mark(
       long directoryId, PutSyncMark.Depth depth, long millis, long index, long complete) {
     long time = Math.max(millis, Marks.OLDEST_MILLIS);
-    try (AppliedView view = context.leadership().view()) {
-      context
-          .buffer()
-          .directory(
-              directoryId, depth, time, index, Invalidations.hasEvidence(view) ? complete : 0);
-    }
+    context.buffer().directory(directoryId, depth, time, index, complete);
   }
 
   /** Marks the run's own path. */

@@ -58,16 +58,13 @@ final class UnfinishedListings {
         context.run().outdatedListings.add(directoryId);
       }
       evidence =
-          new ArrayList<>(
-              EvidenceRule.outdatedListing(view, directoryId, context.run().beginIndex()));
+          new ArrayList<>(EvidenceRule.outdatedListing(directoryId, context.run().beginIndex()));
       if (!hasChanged.getAndSet(true)) {
         evidence.addAll(outdatedSubtree(view));
       }
     }
-    if (!evidence.isEmpty()) {
-      // The journal keeps the order, so no change is applied without this.
-      var unused = context.leadership().appendBlocking(evidence);
-    }
+    // The journal keeps the order, so no change is applied without this.
+    var unused = context.leadership().appendBlocking(evidence);
     if (hasRoom) {
       ids.add(directoryId);
     } else {
@@ -89,7 +86,7 @@ final class UnfinishedListings {
     }
     return context
         .directory(view, top.path())
-        .map(found -> EvidenceRule.outdatedSubtree(view, found.id(), since.getAsLong()))
+        .map(found -> EvidenceRule.outdatedSubtree(found.id(), since.getAsLong()))
         .orElse(List.of());
   }
 
@@ -122,15 +119,14 @@ final class UnfinishedListings {
     try {
       List<JournalRecord> records = new ArrayList<>();
       try (AppliedView view = context.leadership().view()) {
-        ids.forEach(id -> records.addAll(EvidenceRule.outdatedListing(view, id)));
+        ids.forEach(id -> records.addAll(EvidenceRule.outdatedListing(id)));
         context
             .directory(view, top.path())
             .filter(found -> all)
             .ifPresent(
                 found ->
                     records.addAll(
-                        EvidenceRule.outdatedSubtree(
-                            view, found.id(), context.run().beginIndex())));
+                        EvidenceRule.outdatedSubtree(found.id(), context.run().beginIndex())));
       }
       if (!records.isEmpty()) {
         context.leadership().appendBlocking(records).join();

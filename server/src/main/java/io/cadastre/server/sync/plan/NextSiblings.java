@@ -124,7 +124,7 @@ public final class NextSiblings implements AutoCloseable {
     }
     long id = InodeRow.id(row);
     long known = InodeRow.childCount(row);
-    if (flat && view.hasTotals()) {
+    if (flat) {
       TotalsRow totals = view.totals(id);
       known = totals.files() + totals.directories();
     }

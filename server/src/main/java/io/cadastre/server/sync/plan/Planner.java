@@ -88,11 +88,8 @@ public final class Planner {
       return context.how().origin() == SyncContext.How.Origin.AUDIT
           && context
               .directory(view, target.path())
-              .map(
-                  top ->
-                      EntryCounter.size(view, top.id(), EntryCounter.MAX_COUNTED_ROWS)
-                          .directories())
-              .filter(known -> known > 0 && known <= MAX_AUDIT_LISTINGS)
+              .map(top -> EntryCounter.size(view, top.id()).directories())
+              .filter(known -> known <= MAX_AUDIT_LISTINGS)
               .isPresent();
     }
   }
@@ -197,11 +194,11 @@ public final class Planner {
   }
 
   private static boolean hasSubdirectories(AppliedView view, long id) {
-    return !view.hasTotals() || view.totals(id).directories() > 0;
+    return view.totals(id).directories() > 0;
   }
 
   private boolean isMostlyDue(AppliedView view, Resolution directory, Demand.Need need) {
-    if (demand == Demand.EVERYTHING || !view.hasTotals()) {
+    if (demand == Demand.EVERYTHING) {
       return need.listing();
     }
     double requests = new Estimate(view).of(directory, need);
@@ -296,7 +293,6 @@ public final class Planner {
   private void subdirectories(
       AppliedView view, Scan parent, String after, NavigableSet<String> wanted) {
     RangeCutter cutter = new RangeCutter(view, parent.top());
-    boolean sized = flat && view.hasTotals();
     Iterator<KnownChildren.Known> children =
         KnownChildren.in(view, parent.topId(), after).iterator();
     for (int passed = 0; (wanted == null || !wanted.isEmpty()) && children.hasNext(); ) {
@@ -305,7 +301,7 @@ public final class Planner {
       Resolution found =
           isWanted ? subdirectory(view, parent.top().path(), child).orElse(null) : null;
       long keys =
-          sized && (found != null || cutter.isOpen()) ? RangeCutter.keys(view, target, child) : 0;
+          flat && (found != null || cutter.isOpen()) ? RangeCutter.keys(view, target, child) : 0;
       // No range may pass through a directory that is to stay unloaded.
       if (child.directory()
           && NameStates.fits(parent.top().path(), child.name())
@@ -313,7 +309,7 @@ public final class Planner {
         keys = pageKeys + 1L;
       }
       if (found != null
-          && sized
+          && flat
           && keys <= pageKeys
           && new Estimate(view).of(found, demand.of(view, found)) > 0) {
         cutter.addWanted(child);
@@ -357,8 +353,7 @@ public final class Planner {
    */
   private Optional<List<KeyRange>> knownRanges(
       AppliedView view, SyncTarget directory, Resolution found) {
-    return view.hasTotals()
-            && pages(view.totals(found.id()).files()) < RangeCutter.MAX_RANGES
+    return pages(view.totals(found.id()).files()) < RangeCutter.MAX_RANGES
             && (context.how().isForCaller()
                 || context.marks().wasLoaded(view, found, target.mount().path(), SyncDepth.ALL))
         ? Optional.of(new RangeCutter(view, directory).all(found.id()))

@@ -3,7 +3,6 @@ package io.cadastre.server.sync.plan;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.sync.freshness.Window;
 import io.cadastre.server.sync.ledger.Ledger;
@@ -50,9 +49,7 @@ public final class WindowListing {
    * mark.
    */
   boolean begin(AppliedView view, Resolution directory) {
-    if (window.equals(Window.WHOLE)
-        || view.formatLevel() < FormatVersion.WINDOWS
-        || !target.store().supportsOrderedListing()) {
+    if (window.equals(Window.WHOLE) || !target.store().supportsOrderedListing()) {
       return false;
     }
     long known = InodeRow.childCount(directory.row());

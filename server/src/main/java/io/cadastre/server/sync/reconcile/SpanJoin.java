@@ -193,7 +193,6 @@ final class SpanJoin {
   private SpanDigests.Digest digest(AppliedView view, List<UfsStatus> entries) {
     if (!whole
         || !context.mode().writes()
-        || !view.hasTotals()
         || mounts.holdsMountBelow(target.path())
         || entries.isEmpty()
         || entries.stream().anyMatch(UfsStatus::isDirectory)) {
@@ -458,7 +457,7 @@ final class SpanJoin {
       listed.addSkipped(1, entry.name(), entry.reason());
       repeat = true;
     }
-    if (!lasting || !context.how().onAccess() || !ledger.recordsSkipped) {
+    if (!lasting || !context.how().onAccess()) {
       String path = (target.path().isRoot() ? "/" : target.path() + "/") + entry.name();
       context.progress().unreadable(path, code.name(), entry.reason(), lasting);
     }

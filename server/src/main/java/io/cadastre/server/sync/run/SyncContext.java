@@ -4,7 +4,6 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.effects.EvidenceRule;
 import io.cadastre.server.lock.LockRequest;
@@ -174,15 +173,14 @@ public record SyncContext(
   public boolean isEnded(SyncTarget directory, UfsStatus file) {
     NamespacePath root = directory.mount().path();
     try (AppliedView view = leadership.view()) {
-      return view.formatLevel() >= FormatVersion.ENDED_FILES
-          && resolve(view, directory.path().child(file.name()))
-              .filter(Resolution::exists)
-              .filter(
-                  found ->
-                      directory.mount().isBucket()
-                          || ContentVersions.isAnotherFile(found.body(), directory.store(), file)
-                          || EvidenceRule.isEndedByMarker(view, found, root, file))
-              .isPresent();
+      return resolve(view, directory.path().child(file.name()))
+          .filter(Resolution::exists)
+          .filter(
+              found ->
+                  directory.mount().isBucket()
+                      || ContentVersions.isAnotherFile(found.body(), directory.store(), file)
+                      || EvidenceRule.isEndedByMarker(view, found, root, file))
+          .isPresent();
     }
   }
 

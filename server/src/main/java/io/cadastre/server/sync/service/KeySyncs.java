@@ -125,7 +125,6 @@ public final class KeySyncs {
       return sync.freshness(leadership)
           .rules()
           .directory(view, path)
-          .filter(found -> view.hasTotals())
           .map(found -> view.totals(found.id()).files())
           .orElse(0L);
     }

@@ -304,7 +304,7 @@ final class PatternSync implements Awaited {
     return rules
         .read(view, new Query(directory, SyncDepth.CHILDREN, whole.options()))
         .filter(read -> read.mount().mount().isBucket() && !read.mount().mount().inactive())
-        .filter(read -> view.hasTotals() && !view.mounts().holdsMountBelow(directory))
+        .filter(read -> !view.mounts().holdsMountBelow(directory))
         .filter(
             read -> view.policies().under(directory).keySet().stream().allMatch(directory::equals));
   }

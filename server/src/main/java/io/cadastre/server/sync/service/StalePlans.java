@@ -115,10 +115,7 @@ record StalePlans(Leadership leadership, Freshness freshness, User user, Query q
     }
     // Until the record is applied, no comparison ends the refusal.
     history.planFailed(query.path(), Long.MAX_VALUE);
-    CompletableFuture<Long> applied;
-    try (AppliedView view = leadership.view()) {
-      applied = leadership.append(EvidenceRule.outdatedSubtree(view, table, 0));
-    }
+    CompletableFuture<Long> applied = leadership.append(EvidenceRule.outdatedSubtree(table, 0));
     return applied.handle(
         (index, failure) -> {
           // Without the record, the read itself is still right. Only the rerun may fail too.

@@ -135,8 +135,7 @@ public final class SyncSchedules implements LeaderTask {
         freshness
             .marks()
             .evidenceSinceSubtreeMark(view, top.id())
-            .ifPresent(
-                index -> evidence.addAll(EvidenceRule.outdatedSubtree(view, top.id(), index)));
+            .ifPresent(index -> evidence.addAll(EvidenceRule.outdatedSubtree(top.id(), index)));
       }
     }
     if (!evidence.isEmpty()) {

@@ -5,7 +5,6 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.FlatPosition;
 import io.cadastre.journal.record.proto.JournalRecord;
@@ -118,22 +117,16 @@ public final class SyncTasks implements LeaderTask {
     beginRuns(leadership);
     adoptCalls(leadership);
     for (Map.Entry<Long, TaskRun> run : runs.entrySet()) {
-      if (run.getValue().isDueForNote(leadership.clock().millis(), hasPositions(leadership))) {
+      if (run.getValue().isDueForNote(leadership.clock().millis())) {
         note(leadership, run.getKey(), run.getValue());
       }
     }
     return PERIOD_MILLIS;
   }
 
-  private static boolean hasPositions(Leadership leadership) {
-    try (AppliedView view = leadership.view()) {
-      return view.formatLevel() >= FormatVersion.LOAD_POSITIONS;
-    }
-  }
-
   /** Journals a load's progress, for the next leader. */
   private void note(Leadership leadership, long taskId, TaskRun run) throws InterruptedException {
-    List<FlatPosition> positions = hasPositions(leadership) ? run.positions() : List.of();
+    List<FlatPosition> positions = run.positions();
     if (!positions.isEmpty()) {
       // The next leader will not mark the directories that these positions have passed.
       sync.flushMarks(leadership);
@@ -155,8 +148,7 @@ public final class SyncTasks implements LeaderTask {
   private void adoptCalls(Leadership leadership) throws InterruptedException {
     for (Call call : calls) {
       if (call.leadership() == leadership
-          && leadership.clock().millis() - call.task().getStartMillis() >= ADOPT_MILLIS
-          && hasPositions(leadership)) {
+          && leadership.clock().millis() - call.task().getStartMillis() >= ADOPT_MILLIS) {
         calls.remove(call);
         adopt(leadership, call);
       }

@@ -59,12 +59,11 @@ final class TaskRun {
   }
 
   /** Whether it is time to journal how far it is; if so, the next time is counted from now. */
-  boolean isDueForNote(long nowMillis, boolean withPositions) {
+  boolean isDueForNote(long nowMillis) {
     long since = nowMillis - notedMillis;
     boolean due =
         since >= COUNTS_MILLIS
-            || (withPositions
-                && since >= Math.max(POSITIONS_MILLIS, notedBytes / POSITION_BYTES_PER_MILLI)
+            || (since >= Math.max(POSITIONS_MILLIS, notedBytes / POSITION_BYTES_PER_MILLI)
                 && !progress.positions().current().equals(notedPositions));
     if (due) {
       notedMillis = nowMillis;

@@ -244,13 +244,7 @@ public final class Loads {
                                 .freshness(leadership)
                                 .marks()
                                 .wasLoaded(view, top.target(), top.mountPoint(), SyncDepth.ALL))
-                .map(
-                    top ->
-                        EntryCounter.onMount(
-                            view,
-                            memory.rules(),
-                            top.target(),
-                            EntryCounter.MAX_COUNTED_ROWS / tops.size()))
+                .map(top -> EntryCounter.onMount(view, memory.rules(), top.target()))
                 .orElse(EntryCounter.Size.UNKNOWN);
         if (size.directories() == 0) {
           return;

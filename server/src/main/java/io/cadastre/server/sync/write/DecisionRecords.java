@@ -6,10 +6,8 @@ import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.RetainedRows;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
-import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.access.RetainedAttributes;
 import io.cadastre.server.effects.Invalidations;
@@ -86,16 +84,13 @@ final class DecisionRecords {
         && !holds(pending).ownership()
         && context.names().excludes(pending.directory().at(pending.path()).storePath())) {
       // The commit of an upload needs the rows, because it decides the permissions of its object.
-      boolean uploading =
-          WriteLeases.isHeld(view, pending.path()) || WriteLeases.isHeldBelow(view, pending.path());
-      Optional<List<JournalRecord>> saved =
-          uploading ? Optional.empty() : new SavedPermissions(context, view, pending).of(row);
-      if (saved.isEmpty()) {
+      if (WriteLeases.isHeld(view, pending.path())
+          || WriteLeases.isHeldBelow(view, pending.path())) {
         context.progress().add(Count.SKIPPED);
         context.unsettled().add(pending.directoryId());
         return records;
       }
-      records.addAll(saved.get());
+      records.addAll(new SavedPermissions(context, view, pending).of(row));
     } else if (row != null && !pending.decision().isUpdate()) {
       records.addAll(Retention.of(context, view, pending, InodeRow.body(row)));
     }
@@ -149,8 +144,7 @@ final class DecisionRecords {
     }
     List<JournalRecord> records = new ArrayList<>();
     if (InodeRow.isDirectory(row)) {
-      records.addAll(
-          Invalidations.ofLeaving(view, directoryId, decision.name(), pending.listingIndex()));
+      records.addAll(Invalidations.ofLeaving(directoryId, decision.name(), pending.listingIndex()));
       records.add(Records.detach(directoryId, decision.name(), InodeRow.id(row), 0));
     } else {
       records.add(Records.delete(directoryId, decision.name(), InodeRow.id(row), 0));
@@ -184,21 +178,16 @@ final class DecisionRecords {
     for (Pending pending : creates) {
       UfsStatus status = ((SyncDecision.Create) pending.decision()).status();
       made.merge(Count.CREATED, 1L, Long::sum);
-      if (view.formatLevel() < FormatVersion.CREATE_INODES) {
-        records.addAll(create(view, pending, status));
-      } else {
-        byte[] row = row(view, pending, status, records);
-        names.add(status.name().getBytes(StandardCharsets.UTF_8));
-        rows.add(row);
-        records.addAll(arrival(view, pending, row));
-      }
+
+      byte[] row = row(view, pending, status, records);
+      names.add(status.name().getBytes(StandardCharsets.UTF_8));
+      rows.add(row);
+      records.addAll(arrival(pending, row));
       if (EvidenceRecords.mayProve(pending)) {
         records.addAll(evidence.of(view, pending, null));
       }
     }
-    if (!names.isEmpty()) {
-      records.add(0, Records.create(creates.get(0).directoryId(), names, rows, 0));
-    }
+    records.add(0, Records.create(creates.get(0).directoryId(), names, rows, 0));
     return mended(records);
   }
 
@@ -210,7 +199,7 @@ final class DecisionRecords {
     List<JournalRecord> records = new ArrayList<>();
     byte[] row = row(view, pending, status, records);
     records.add(Records.create(pending.directoryId(), status.name(), row, 0));
-    records.addAll(arrival(view, pending, row));
+    records.addAll(arrival(pending, row));
     return records;
   }
 
@@ -218,23 +207,10 @@ final class DecisionRecords {
    * A new directory is not listed yet, so the ALL marks above it become incomplete. It also
    * inherits an invalidation of its name, which stands for everything below that name.
    */
-  private List<JournalRecord> arrival(AppliedView view, Pending pending, byte[] row) {
-    if (!InodeRow.isDirectory(row)) {
-      return List.of();
-    }
-    long parentId = pending.directoryId();
-    String name = pending.decision().name();
-    if (Invalidations.hasEvidence(view)) {
-      return Invalidations.ofArrival(view, parentId, name);
-    }
-    if (view.formatLevel() >= FormatVersion.NAME_INVALIDATIONS) {
-      return List.of(Records.inheritInvalidation(parentId, name.getBytes(StandardCharsets.UTF_8)));
-    }
-    // Below that level, an event that is applied between this view and the create is missed.
-    long since = context.marks().stale(view, parentId).sinceOrMerged(name);
-    return since == 0
-        ? List.of()
-        : List.of(Records.mark(PutSyncMark.Depth.SUBTREE, InodeRow.id(row), 0, since));
+  private static List<JournalRecord> arrival(Pending pending, byte[] row) {
+    return InodeRow.isDirectory(row)
+        ? Invalidations.ofArrival(pending.directoryId(), pending.decision().name())
+        : List.of();
   }
 
   /**
@@ -247,7 +223,7 @@ final class DecisionRecords {
         StoreRows.created(
             InodeBody.newBuilder().setId(context.leadership().ids().next()).setCreatedMillis(now),
             status);
-    body = ContentVersions.withContentId(view, body, status);
+    body = ContentVersions.withContentId(body, status);
     if (!holds(pending).ownership()) {
       Optional<InodeAccess> parent = inheritance(view, pending);
       body =

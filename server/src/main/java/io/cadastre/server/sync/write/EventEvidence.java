@@ -81,7 +81,7 @@ record EventEvidence(SyncContext context, AppliedView view) {
    * the listing that lacked it, or than its removal. 0 if the store reports undeletes.
    */
   private long minMtimeMillis(SyncTarget directory, Resolution found) {
-    if (!isSilent(directory, SilentChange.UNDELETE) || !view.hasTotals()) {
+    if (!isSilent(directory, SilentChange.UNDELETE)) {
       return 0;
     }
     long absentMillis =

@@ -7,7 +7,6 @@ import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.server.effects.EvidenceRule;
 import io.cadastre.server.effects.EvidenceRule.Change;
-import io.cadastre.server.effects.Invalidations;
 import io.cadastre.server.sync.compare.SyncDecision;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.transaction.Failpoints;
@@ -46,7 +45,7 @@ final class EvidenceRecords {
       return List.of();
     }
     if (change == Change.DIRECTORY) {
-      return subtreeOfRun(view, pending, decision.inodeId());
+      return subtreeOfRun(pending, decision.inodeId());
     }
     long parentId = pending.directoryId();
     // Checked first, because a run writes its marks before it ends.
@@ -58,14 +57,14 @@ final class EvidenceRecords {
       if (pending.lookedUp()
           || isWrittenDuringRun(decision)
           || EvidenceRule.mayEndFiles(view, parentId)) {
-        return EvidenceRule.outdatedSubtree(view, parentId, 0);
+        return EvidenceRule.outdatedSubtree(parentId, 0);
       }
       if (listed || decision.isUpdate() || holdsOlderEntry(view, parentId)) {
-        return subtreeOfRun(view, pending, parentId);
+        return subtreeOfRun(pending, parentId);
       }
     }
     return listing || (pending.unannounced() && listed)
-        ? EvidenceRule.outdatedListing(view, parentId)
+        ? EvidenceRule.outdatedListing(parentId)
         : List.of();
   }
 
@@ -95,24 +94,17 @@ final class EvidenceRecords {
   }
 
   /** A run that compares the whole subtree anyway must not outdate its own marks. */
-  private List<JournalRecord> subtreeOfRun(AppliedView view, Pending pending, long directoryId) {
+  private List<JournalRecord> subtreeOfRun(Pending pending, long directoryId) {
     boolean all = context.run().listsAll || pending.source() == Pending.Source.SUBTREE_LISTING;
-    return EvidenceRule.outdatedSubtree(view, directoryId, all ? context.run().beginIndex() : 0);
+    return EvidenceRule.outdatedSubtree(directoryId, all ? context.run().beginIndex() : 0);
   }
 
-  /**
-   * The store lacked a directory and has one there now, so nothing in it was compared. Below format
-   * level 7 this cannot be recorded, and the run fails with BUSY.
-   */
-  List<JournalRecord> ofReturned(AppliedView view, NamespacePath path, long directoryId) {
+  /** The store lacked a directory and has one there now, so nothing in it was compared. */
+  List<JournalRecord> ofReturned(NamespacePath path, long directoryId) {
     if (context.failpoints().skips(Failpoints.Point.SYNC_RETURNED)) {
       return List.of();
     }
-    if (Invalidations.hasEvidence(view)) {
-      context.run().returned.set(path);
-      return EvidenceRule.outdatedSubtree(view, directoryId, 0);
-    }
-    context.failReplaced(path);
-    return List.of();
+    context.run().returned.set(path);
+    return EvidenceRule.outdatedSubtree(directoryId, 0);
   }
 }

@@ -8,7 +8,6 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.HiddenRows;
 import io.cadastre.journal.apply.RetainedRows;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
@@ -55,9 +54,7 @@ final class Retention {
   static List<JournalRecord> of(
       SyncContext context, AppliedView view, Pending removal, InodeBody entry) {
     Retention retention = new Retention(context, view, removal);
-    if (view.formatLevel() >= FormatVersion.HIDDEN_ENTRIES) {
-      retention.visit(storePathOf(removal), entry, retention.loadedInto(removal.directory()));
-    }
+    retention.visit(storePathOf(removal), entry, retention.loadedInto(removal.directory()));
     return retention.records.rest();
   }
 

@@ -7,7 +7,6 @@ import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.HiddenRows;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.store.Family;
@@ -16,7 +15,6 @@ import io.cadastre.journal.store.RowCursor;
 import io.cadastre.server.mount.LoadedOwnership;
 import io.cadastre.server.sync.run.SyncContext;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Saves the permissions of an excluded entry and its subtree in {@link HiddenRows}, before a sync
@@ -36,7 +34,6 @@ final class SavedPermissions {
   private final boolean inherits;
   private final InodeAccess mountPoint;
   private final EarlyRecords records;
-  private boolean unsupported;
 
   /** A directory on the way. It gets a hidden row when the first entry below it needs one. */
   private final class Level {
@@ -56,7 +53,7 @@ final class SavedPermissions {
       if (hiddenId == 0) {
         long parentId = parent.save();
         hiddenId = body.getKind() == InodeKind.DIRECTORY ? context.leadership().ids().next() : 0;
-        add(
+        records.add(
             Records.hide(
                 parentId,
                 name,
@@ -103,35 +100,29 @@ final class SavedPermissions {
     return context.freshness().rules().require(view, directory).body();
   }
 
-  /**
-   * Returns the last records, which go before the removal. Earlier ones are journaled already.
-   *
-   * @return empty if the entry must stay, because the cluster's format level cannot save it
-   */
-  Optional<List<JournalRecord>> of(byte[] row) {
+  /** Returns the last records, which go before the removal. Earlier ones are journaled already. */
+  List<JournalRecord> of(byte[] row) {
     String name = removal.decision().name();
     if (HiddenRows.find(view, removal.directoryId(), name).isPresent()) {
       // An earlier attempt was interrupted.
-      add(Records.dropHidden(removal.directoryId(), name));
+      records.add(Records.dropHidden(removal.directoryId(), name));
     }
     Level directory = new Level(null, "", bodyOf(removal.directory().path()));
     directory.hiddenId = removal.directoryId();
     visit(new Level(directory, name, InodeRow.body(row)));
-    return unsupported ? Optional.empty() : Optional.of(records.rest());
+    return records.rest();
   }
 
   private void visit(Level entry) {
     // The directory that it would inherit from can get other permissions while it is hidden.
-    boolean mayChange =
-        (entry.parent.parent == null || !inherits)
-            && view.formatLevel() >= FormatVersion.HIDDEN_ENTRIES;
+    boolean mayChange = entry.parent.parent == null || !inherits;
     if (mayChange || !isLoadedAgain(entry.body, InodeAccess.of(entry.parent.body))) {
       entry.save();
     }
     if (entry.body.getKind() == InodeKind.DIRECTORY) {
       long id = entry.body.getId();
       try (RowCursor rows = view.children(id)) {
-        for (; rows.valid() && !unsupported; rows.next()) {
+        for (; rows.valid(); rows.next()) {
           visit(new Level(entry, KeyLayout.nameOf(rows.key()), InodeRow.body(rows.value())));
         }
       }
@@ -157,12 +148,5 @@ final class SavedPermissions {
     return loaded.matches(body)
         && !body.getOwnershipSet()
         && (body.getMode() & storeMode) == storeMode;
-  }
-
-  private void add(JournalRecord record) {
-    unsupported = view.formatLevel() < FormatVersion.HIDDEN_ENTRIES;
-    if (!unsupported) {
-      records.add(record);
-    }
   }
 }

@@ -323,7 +323,7 @@ final class SecondPass {
                             view, pending, saved, !excluded && row == null && names.keeps(saved))));
       }
       if (hasReturned(pending, row, lookup)) {
-        made.addAll(evidence.ofReturned(view, path, InodeRow.id(row)));
+        made.addAll(evidence.ofReturned(path, InodeRow.id(row)));
       }
       return made;
     }

@@ -96,20 +96,12 @@ public final class SyncWriter extends Decisions {
 
   @Override
   public void returned(NamespacePath path, long directoryId) throws InterruptedException {
-    List<JournalRecord> outdated;
-    try (AppliedView view = context.leadership().view()) {
-      outdated = evidence.ofReturned(view, path, directoryId);
-    }
-    send(outdated);
+    send(evidence.ofReturned(path, directoryId));
   }
 
   @Override
   public void mayHaveSkipped(long directoryId) throws InterruptedException {
-    List<JournalRecord> outdated;
-    try (AppliedView view = context.leadership().view()) {
-      outdated = EvidenceRule.outdatedListing(view, directoryId);
-    }
-    send(outdated);
+    send(EvidenceRule.outdatedListing(directoryId));
   }
 
   /** Waits for the journal, because a mark that follows must never be valid without these. */

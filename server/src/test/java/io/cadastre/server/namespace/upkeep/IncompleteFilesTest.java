@@ -9,7 +9,6 @@ import io.cadastre.client.MountOptions;
 import io.cadastre.client.ReadOptions;
 import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.api.proto.LoadType;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.spi.UfsException.Kind;
 import io.cadastre.ufs.testing.MemoryStore;
@@ -19,8 +18,6 @@ import java.time.Duration;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files that nobody completes: one outside mounts, and three on a mount, one for each answer. */
 class IncompleteFilesTest {
@@ -48,15 +45,13 @@ class IncompleteFilesTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {FormatVersion.TOTALS - 1, FormatVersion.TOTALS})
-  void expireByWhatTheStoreSays(int level, @TempDir Path directory) {
+  @Test
+  void expireByWhatTheStoreSays(@TempDir Path directory) {
     String name = "incomplete-" + UUID.randomUUID();
     MemoryStore store = MemoryStore.named(name);
     try (TestMaster master =
         TestMaster.in(directory)
             .withInMemoryJournal()
-            .withFormatLevel(level)
             .with("cadastre.master.file.incomplete.ttl", "1s")
             .with("cadastre.master.file.incomplete.scan.interval", "1s")
             .with("cadastre.user.file.metadata.load.type", "NEVER")

@@ -62,7 +62,7 @@ final class ConservationRun implements Run {
 
   /** Called by {@link SeedResult}, through reflection. */
   ConservationRun(Scheduler scheduler, long seed, int operations, Path directory) {
-    this.world = new World(scheduler, seed, directory, PlantedBug.NONE, SETTINGS, false);
+    this.world = new World(scheduler, seed, directory, PlantedBug.NONE, SETTINGS);
     this.dice = new Dice(seed);
     this.injected = new Faults(world);
     this.faults = new RandomFaults(world, injected, dice);

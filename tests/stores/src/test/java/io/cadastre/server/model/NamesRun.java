@@ -110,7 +110,7 @@ final class NamesRun implements Run {
             "cadastre.master.metadata.sync.invalidated.rate", dice.oneOf("0", "200"),
             "cadastre.master.metadata.sync.concurrency.level", dice.oneOf("1", "3"),
             "cadastre.user.file.metadata.load.type", "ONCE");
-    this.world = new World(scheduler, seed, directory, PlantedBug.NONE, settings, false);
+    this.world = new World(scheduler, seed, directory, PlantedBug.NONE, settings);
     this.injected = new Faults(world);
     this.faults = new RandomFaults(world, injected, dice);
     this.setup = new BucketSetup(List.of(), true, false, dice.oneOf(2, 3, 1_000), "5GB");

@@ -45,7 +45,7 @@ final class PartsRun implements Run {
             "cadastre.master.ufs.events.sample.interval", "1s",
             "cadastre.master.metadata.sync.concurrency.level", dice.oneOf("1", "3"),
             "cadastre.user.file.metadata.load.type", "ONCE");
-    this.world = new World(scheduler, seed, directory, PlantedBug.NONE, settings, false);
+    this.world = new World(scheduler, seed, directory, PlantedBug.NONE, settings);
     this.injected = new Faults(world);
     this.faults = new RandomFaults(world, injected, dice);
     this.setup = new BucketSetup(List.of(), true, false, scale.pageKeys(), "5GB");

@@ -39,7 +39,10 @@ class OlderMastersTest {
           List.<Runnable>of(
               () -> client.createFile("/a"),
               () -> client.exists("/a"),
-              () -> client.list("/", ListOptions.DEFAULT.withRecursive(true)).hasNext(),
+              () ->
+                  client
+                      .list("/", ListOptions.DEFAULT.withRecursive(true))
+                      .forEachRemaining(entry -> {}),
               () -> client.admin().quorum())) {
         MetadataException refusal = failureOf(call);
         assertThat(refusal.code()).isEqualTo(ErrorCode.UNSUPPORTED);

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.cadastre.client.MetadataClient;
-import io.cadastre.client.ReadFrom;
 import io.cadastre.client.ReadOptions;
 import io.cadastre.core.api.proto.ReadLevel;
+import io.cadastre.core.config.ReadFrom;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.testing.TestFiles;
 import io.cadastre.server.http.Health;

@@ -210,9 +210,10 @@ def test_a_real_master_refuses_a_newer_client(fs: CadastreFileSystem, local: Pla
     assert f'\nversion = "{version.VERSION}"' in (Path(__file__).parents[1] / "pyproject.toml").read_text()
     with monkeypatch.context() as newer:
         newer.setattr(masters, "VERSION", "10.0.0")
-        for call in (fs.ls, lambda path: fs._namespace.change("mkdir", path=path)):
-            with pytest.raises(NoAnswer, match="A master is older than this client"):
-                call(local.path + "/new")
+        with pytest.raises(NoAnswer, match="A master is older than this client"):
+            fs.ls(local.path)
+        with pytest.raises(NoAnswer, match="A master is older than this client"):
+            fs._namespace.change("mkdir", path=local.path + "/new")
     assert not fs.exists(local.path + "/new")
 
 

@@ -131,10 +131,9 @@
 (defn mount-as-sole-writer!
   "As `mount!`, with the interval -1. The model replays only the clients' changes, so no read may sync."
   [{:keys [^MetadataClient admin] :as test} paths]
-  (mount! test paths)
-  (.setPolicy admin mount-point {"cadastre.user.file.metadata.sync.interval" "-1"})
-  ;; The new interval has made the mount due.
-  (forced-load admin))
+  ;; Set on an existing mount, the interval would invalidate it, and each renamed directory would take that invalidation along.
+  (.setPolicy admin "/" {"cadastre.user.file.metadata.sync.interval" "-1"})
+  (mount! test paths))
 
 (defn- forced-load-updates
   "The paths that a forced load would update; it changes nothing."

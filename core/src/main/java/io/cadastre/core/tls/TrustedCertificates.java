@@ -8,6 +8,9 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
@@ -19,6 +22,12 @@ public final class TrustedCertificates extends X509ExtendedTrustManager {
   private interface Check {
     void run() throws CertificateException;
   }
+
+  @SuppressWarnings("ArrayRecordComponent")
+  private record Parsed(byte[] content, X509ExtendedTrustManager trust) {}
+
+  /** Each mount has a client, and a system's bundle of CAs takes a megabyte once it is parsed. */
+  private static final Map<Path, Parsed> PARSED = new ConcurrentHashMap<>();
 
   private final X509ExtendedTrustManager trust;
   private final String source;
@@ -35,10 +44,20 @@ public final class TrustedCertificates extends X509ExtendedTrustManager {
    * @throws MetadataException INVALID_ARGUMENT if it cannot be read or has none
    */
   public static TrustedCertificates of(String setting, Path file) {
+    byte[] content = PemFile.read(setting, file);
+    Parsed parsed =
+        PARSED.compute(
+            file,
+            (path, known) ->
+                known != null && Arrays.equals(known.content(), content)
+                    ? known
+                    : parse(setting, file, content));
+    return new TrustedCertificates(parsed.trust(), file + " (" + setting + ")");
+  }
+
+  private static Parsed parse(String setting, Path file, byte[] content) {
     try {
-      return new TrustedCertificates(
-          TlsMaterial.trust(PemFile.certificates(setting, file, PemFile.read(setting, file))),
-          file + " (" + setting + ")");
+      return new Parsed(content, TlsMaterial.trust(PemFile.certificates(setting, file, content)));
     } catch (IOException | GeneralSecurityException e) {
       throw MetadataException.invalid(setting, file + " cannot be trusted: " + e.getMessage());
     }

@@ -75,18 +75,15 @@ def test_a_malformed_frame_with_the_right_checksum_is_an_error_or_has_all_its_en
 
 
 @pytest.mark.parametrize("fields", ["", "path,type,incomplete", "modified,size", "childCount,fingerprint,mountPoint"])
-def test_a_master_sends_the_same_entries_as_blocks_and_as_lines(
-    fs: CadastreFileSystem, place: Place, fields: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_a_master_sends_the_same_entries_as_blocks_and_as_lines(fs: CadastreFileSystem, place: Place, fields: str) -> None:
     fill(fs, place, "a/x", "a/y/z", "a b", "a+%2F&ü/x", "a.b", "b")
-    namespace = fs._namespace
 
-    def listings() -> list[Any]:
-        lists = [namespace.children(path, recursive, fields)
-                 for path, recursive in [(place.path, True), (place.path + "/b", False)]]
-        return [[{key: value for key, value in entry.items() if not key.startswith("synced")} for entry in each] for each in lists]
+    def comparable(entries: list[dict[str, Any]]) -> list[dict[str, Any]]:
+        return [{key: value for key, value in entry.items() if not key.startswith("synced")} for entry in entries]
 
-    blocks = listings()
-    monkeypatch.delitem(namespace._list_headers, "Accept")
-    assert listings() == blocks
-    assert [len(each) for each in blocks] == [9, 1]
+    for path, recursive, count in [(place.path, True, 9), (place.path + "/b", False, 1)]:
+        query, headers = {"path": path, "recursive": str(recursive).lower()}, {"Cadastre-Fields": fields} if fields else {}
+        *lines, _ = fs._namespace._masters.get("list", query, headers, lambda response: response.read().splitlines())
+        blocks = fs._namespace.children(path, recursive, fields)
+        assert comparable(blocks) == comparable([for_fsspec(json.loads(line)) for line in lines])
+        assert len(blocks) == count

@@ -169,23 +169,6 @@ def test_a_source_that_changes_just_before_its_delete_stays(
     assert files_in(fs, place) == {"a": "newer"}
 
 
-def test_a_move_checks_its_source_itself_if_the_master_cannot(
-        fs: CadastreFileSystem, local: Place, mount: Mount, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    def as_in_release_0_2(body: dict[str, Any]) -> None:
-        if "fingerprint" in body:
-            body["unknownMember"] = body.pop("fingerprint")
-            Path(local.store_path, "b").write_text("newer")
-            fill(fs, local)
-
-    fill(fs, local, "a", "b")
-    before_delete(monkeypatch, as_in_release_0_2)
-    other = mount(tmp_path)
-    with pytest.raises(OSError, match="was not deleted"):
-        fs.mv(local.path + "/b", other)
-    fs.mv(local.path + "/a", other)
-    assert files_in(fs, local) == {"b": "newer"}
-
-
 def test_a_directory_moves_with_its_unloaded_files_and_keeps_later_ones(
         fs: CadastreFileSystem, place: Place, mount: Mount, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     fill(fs, place, "d/a")

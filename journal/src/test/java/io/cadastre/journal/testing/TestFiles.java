@@ -53,15 +53,15 @@ public final class TestFiles {
   }
 
   /**
-   * The files below a directory that a running master writes, in order. Its temporary files, whose
-   * names begin with a dot, come and go during the walk, and are left out.
+   * The files below a directory that a running master writes, in order. Its temporary files come
+   * and go during the walk, and are left out.
    */
   public static List<Path> finished(Path top) throws IOException {
     List<Path> files = new ArrayList<>();
     for (Path entry : names(top)) {
       if (Files.isDirectory(entry)) {
         files.addAll(finished(entry));
-      } else if (!entry.getFileName().toString().startsWith(".")) {
+      } else if (!entry.getFileName().toString().startsWith(".unfinished-")) {
         files.add(entry);
       }
     }

@@ -371,7 +371,8 @@ class TwoClustersTest {
     await().until(() -> size("file") == 2);
 
     london.kill();
-    await().until(this::isLondonMissed);
+    // After a stall, a last message of London can end the first silence.
+    await().during(Duration.ofMillis(1_500)).until(this::isLondonMissed);
     store.write("file", 3);
 
     assertThat(size("file")).isEqualTo(3);

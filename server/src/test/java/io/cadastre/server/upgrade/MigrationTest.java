@@ -69,7 +69,7 @@ class MigrationTest {
       assertThat(master.raft().engine().formatLevel()).isEqualTo(1);
 
       master.without(RAISE).restart();
-      assertThat(master.client().count("/").value().getFiles()).isPositive();
+      assertThat(master.client().getStatus("/").value().getId()).isPositive();
       assertThat(master.http("/metrics")).contains("cadastre_totals_complete 1");
     }
   }

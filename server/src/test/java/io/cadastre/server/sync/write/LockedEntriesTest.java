@@ -14,6 +14,7 @@ import io.cadastre.server.lock.LockedPaths;
 import io.cadastre.server.sync.SyncFixture;
 import io.cadastre.ufs.testing.StoreOperation;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -89,8 +90,19 @@ class LockedEntriesTest {
       sync.store.mkdirs(parent);
     }
     AtomicReference<LockedPaths> held = new AtomicReference<>();
-    duringSharedLookup("a", () -> held.set(lock("/m/c")));
-    duringSharedLookup("b", () -> held.get().close());
+    // The sync may look them up in either order.
+    Runnable lockOrFree =
+        () -> {
+          synchronized (held) {
+            if (held.get() == null) {
+              held.set(lock("/m/c"));
+            } else {
+              held.get().close();
+            }
+          }
+        };
+    duringSharedLookup("a", lockOrFree);
+    duringSharedLookup("b", lockOrFree);
 
     long before = lookups();
     assertThat(sync.load("/m", ALL_AGAIN).getFailuresList()).isEmpty();
@@ -127,8 +139,10 @@ class LockedEntriesTest {
     return sync.master.leadership().locks();
   }
 
+  /** Waits while the sync holds the path. */
   private LockedPaths lock(String path) {
-    return locks().tryAcquire(LockRequest.forWrite(NamespacePath.of(path))).orElseThrow();
+    LockRequest request = LockRequest.forWrite(NamespacePath.of(path));
+    return await().until(() -> locks().tryAcquire(request), Optional::isPresent).orElseThrow();
   }
 
   private long lookups() {

@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
  * it then journals one CountRows record at a time, and the appliers do the work. The position is
  * part of the replicated state, so the next leader resumes there. Thread-safe.
  *
- * <p>A master of an older release halts on the new level. So the leader steps down while such a
- * member responds, which lets that release continue to serve. A member that is down does not delay
+ * <p>A master of an older release halts on the new level. So the leader hands over to such a member
+ * if one responds, which lets that release continue to serve. A member that is down does not delay
  * the migration, because a cluster that does not serve could not remove it.
  */
 public final class Migration {
@@ -46,6 +46,7 @@ public final class Migration {
   private static final int STEP_ROWS = 10_000;
 
   private static final int STEP_DIRECTORIES = 500;
+  private static final long TRANSFER_MILLIS = 10_000;
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long LOG_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -125,7 +126,7 @@ public final class Migration {
           state().ifPresent(state -> LOG.warn("The cluster does not serve yet: {}", state));
         }
       } catch (CompletionException | MetadataException e) {
-        // The log refuses entries during a leadership transfer, which may fail.
+        // A leadership transfer may fail, and the log refuses entries during one.
         LOG.info("The migration is delayed: {}", MetadataExceptions.unwrap(e).getMessage());
         LockSupport.parkNanos(RETRY_NANOS);
       }
@@ -142,7 +143,11 @@ public final class Migration {
             .toList();
     if (!older.isEmpty()) {
       obstacle = "stop or upgrade the masters of an older release, " + String.join(", ", older);
-      journal.stepDown(obstacle);
+      journal.membership().voters().stream()
+          .map(Membership.Member::name)
+          .filter(older::contains)
+          .findFirst()
+          .ifPresent(voter -> journal.transferLeadership(voter, TRANSFER_MILLIS));
     } else if (!mayRaise) {
       obstacle = "cadastre.master.journal.format.raise is false";
     } else if (!journal

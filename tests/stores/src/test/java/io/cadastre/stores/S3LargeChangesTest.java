@@ -1,6 +1,7 @@
 package io.cadastre.stores;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
@@ -8,6 +9,7 @@ import io.cadastre.client.Answer;
 import io.cadastre.client.AttributeChanges;
 import io.cadastre.client.CallerIdentity;
 import io.cadastre.client.DeleteOptions;
+import io.cadastre.client.DirectoryOptions;
 import io.cadastre.client.LoadOptions;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MountOptions;
@@ -220,6 +222,26 @@ class S3LargeChangesTest {
     delete.get();
     assertThat(bucket.entries("from")).isEmpty();
     assertThat(client.exists("/m/from").value()).isFalse();
+  }
+
+  @Test
+  void aNewLeaderGuardsThePathOfADeleteThatTheStoreHasFinished() throws Exception {
+    start(1_500);
+    outageFrom(batchDelete(2));
+    CompletableFuture<Answer<Done>> delete = delete();
+    await().untilTrue(outage);
+
+    master.kill();
+    bucket.server().clear();
+    bucket.write("other", 1);
+    outage.set(false);
+    master.with("cadastre.master.ufs.deadline", "1h").start();
+
+    delete.get();
+    assertThat(client.exists("/m/from").value()).isFalse();
+    Operation<Done> create = Operation.createDirectory("/m/from", DirectoryOptions.DEFAULT);
+    assertThatThrownBy(() -> client.withRetries(false).call(create))
+        .hasMessageContaining("may still reach the store");
   }
 
   @Test

@@ -58,6 +58,10 @@ public final class IntentResolver {
           Look look = new Look(new FencedStore(mounted, mount, call), intent, early);
           try {
             Finding found = finding(look);
+            if (found instanceof Finding.Done) {
+              // A store's client resends a request whose response was lost, without a lease.
+              return look.repeatable(found, () -> found);
+            }
             return found instanceof Finding.Half half
                 ? new Finding.Half(() -> complete(mount, look, half))
                 : found;

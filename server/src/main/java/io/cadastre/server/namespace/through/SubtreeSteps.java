@@ -219,15 +219,17 @@ abstract class SubtreeSteps implements Steps {
     Optional<Outcome> done =
         source instanceof StoreLookup.Absent ? sourceIsGone(store) : Optional.empty();
     if (done.isPresent()) {
+      if (mayRunAhead && !isQuiet()) {
+        // A store's client resends a request whose response was lost, without a lease.
+        guard(store);
+      }
       return done;
     }
     if (!quiet) {
       if (!mayRunAhead || stuck || !cancelledBy.isEmpty() || !isUnchanged(source, store)) {
         return Optional.of(awaitQuiet());
       }
-      Leadership leadership = store.call().leadership();
-      leadership.intents().late().guard(leadership, intent(), stepped::quietNanos);
-      mayRunAhead = false;
+      guard(store);
     }
     if (refused) {
       return Optional.of(stopNow(failure));
@@ -247,6 +249,12 @@ abstract class SubtreeSteps implements Steps {
     interrupted = false;
     repeated = true;
     return resume(store, source);
+  }
+
+  private void guard(FencedStore store) {
+    Leadership leadership = store.call().leadership();
+    leadership.intents().late().guard(leadership, intent(), stepped::quietNanos);
+    mayRunAhead = false;
   }
 
   private boolean isUnchanged(StoreLookup source, FencedStore store) {

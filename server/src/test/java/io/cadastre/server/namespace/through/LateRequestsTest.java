@@ -13,6 +13,7 @@ import io.cadastre.core.testing.Waits;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.RowCursor;
+import io.cadastre.ufs.testing.FaultPlan;
 import io.cadastre.ufs.testing.Gate;
 import io.cadastre.ufs.testing.StoreOperation;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -50,7 +52,12 @@ class LateRequestsTest {
 
   /** Holds the change's first request back, and returns the response of the next leader. */
   private Done interrupt(Operation<Done> change) throws Exception {
-    Gate gate =
+    return interrupt(change, FaultPlan.Rule::pause);
+  }
+
+  private Done interrupt(Operation<Done> change, Function<FaultPlan.Rule, Gate> pause)
+      throws Exception {
+    FaultPlan.Rule first =
         mount
             .store
             .faults()
@@ -60,8 +67,8 @@ class LateRequestsTest {
                 StoreOperation.DELETE_RECURSIVE,
                 StoreOperation.RENAME,
                 StoreOperation.SET_ATTRIBUTES)
-            .times(1)
-            .pause();
+            .times(1);
+    Gate gate = pause.apply(first);
     gates.add(gate);
     CompletableFuture<Answer<Done>> answer = mount.client.submit(change);
     gate.awaitArrival(Duration.ofSeconds(Waits.TIMEOUT_SECONDS));
@@ -105,6 +112,21 @@ class LateRequestsTest {
     mount.file("/data/t/neighbor", 2);
     assertWaits(Operation.createDirectory("/data/t/from", DirectoryOptions.DEFAULT));
     assertWaits(Operation.delete("/data/t/to", DeleteOptions.DEFAULT));
+  }
+
+  @Test
+  void aResentRequestCannotUndoWhatFollowsAnAppliedChange() throws Exception {
+    mount.file("/data/file", 1);
+    mount.file("/data/from", 1);
+    interrupt(Operation.delete("/data/file", DeleteOptions.DEFAULT), FaultPlan.Rule::pauseAfter);
+    assertWaits(Operation.createDirectory("/data/file", DirectoryOptions.DEFAULT));
+    interrupt(Operation.rename("/data/from", "/data/to", false), FaultPlan.Rule::pauseAfter);
+    assertWaits(Operation.createDirectory("/data/from", DirectoryOptions.DEFAULT));
+    Operation<Done> mkdir = Operation.createDirectory("/data/new", DirectoryOptions.DEFAULT);
+    interrupt(mkdir, FaultPlan.Rule::pauseAfter);
+    assertWaits(Operation.delete("/data/new", DeleteOptions.DEFAULT));
+    mount.file("/data/new/file", 2);
+    mount.assertAgree();
   }
 
   @Test

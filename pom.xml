@@ -80,9 +80,9 @@
 
     <!-- Later versions of these two do not run on JDK 17. -->
     <errorprone.version>2.42.0</errorprone.version>
-    <googlejavaformat.version>1.28.0</googlejavaformat.version>
+    <googlejavaformat.version>2.0.0</googlejavaformat.version>
 
-    <spotless.plugin.version>3.11.0</spotless.plugin.version>
+    <spotless.plugin.version>3.12.0</spotless.plugin.version>
     <compiler.plugin.version>3.16.0</compiler.plugin.version>
     <surefire.plugin.version>3.6.1</surefire.plugin.version>
     <jar.plugin.version>3.5.1</jar.plugin.version>

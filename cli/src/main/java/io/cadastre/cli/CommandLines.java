@@ -68,14 +68,13 @@ final class CommandLines {
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setUsageHelpWidth(HELP_COLUMNS)
         .setExpandAtFiles(false)
-        .setExecutionExceptionHandler(
-            (failure, command, parsed) ->
-                FailureReport.print(
-                        root.context(),
-                        command.getCommandSpec().qualifiedName(),
-                        command.getCommand(),
-                        failure)
-                    .code())
+        .setExecutionExceptionHandler((failure, command, parsed) ->
+            FailureReport.print(
+                    root.context(),
+                    command.getCommandSpec().qualifiedName(),
+                    command.getCommand(),
+                    failure)
+                .code())
         .setParameterExceptionHandler((failure, arguments) -> usage(root, failure, arguments));
     return line;
   }

@@ -136,23 +136,21 @@ final class CommandLinesTest {
     assertThat(usages).containsKeys("fs ls", "fs chmod", "fs xattr set", "local start", "health");
     assertThat(run("help", "fs", "xattr", "set").out()).isEqualTo(usages.get("fs xattr set"));
 
-    usages.forEach(
-        (command, usage) ->
-            assertThat(run((command + " --help").split(" ")))
-                .as(command)
-                .isEqualTo(new Result(0, usage, "")));
+    usages.forEach((command, usage) ->
+        assertThat(run((command + " --help").split(" ")))
+            .as(command)
+            .isEqualTo(new Result(0, usage, "")));
   }
 
   private static void addUsages(Map<String, String> usages, String above, CommandLine group) {
     group
         .getSubcommands()
-        .forEach(
-            (name, command) -> {
-              if (!name.equals("help")) {
-                usages.put(above + name, command.getUsageMessage());
-                addUsages(usages, above + name + " ", command);
-              }
-            });
+        .forEach((name, command) -> {
+          if (!name.equals("help")) {
+            usages.put(above + name, command.getUsageMessage());
+            addUsages(usages, above + name + " ", command);
+          }
+        });
   }
 
   @Test

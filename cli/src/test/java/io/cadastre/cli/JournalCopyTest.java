@@ -26,11 +26,10 @@ class JournalCopyTest {
     return new CliRunner(directory)
         .run(
             Stream.of(("journal " + words).split(" +"))
-                .map(
-                    word ->
-                        word.replace("SOURCE", RESOURCES + "repository-1")
-                            .replace("COPY", copy.toString())
-                            .replace("HOME", directory.toString()))
+                .map(word ->
+                    word.replace("SOURCE", RESOURCES + "repository-1")
+                        .replace("COPY", copy.toString())
+                        .replace("HOME", directory.toString()))
                 .toArray(String[]::new));
   }
 

@@ -76,9 +76,8 @@ class SuggestedCommandsTest {
       boolean fitsASample =
           PLACEHOLDER.matcher(value).matches()
               && SAMPLES.stream()
-                  .map(
-                      sample ->
-                          words.stream().map(word -> word.equals(value) ? sample : word).toList())
+                  .map(sample ->
+                      words.stream().map(word -> word.equals(value) ? sample : word).toList())
                   .anyMatch(filled -> !filled.equals(words) && error(filled, isComplete).isEmpty());
       return Optional.of(e.getMessage()).filter(message -> !fitsASample);
     }

@@ -102,14 +102,13 @@ final class CallEngine {
   private static <T> CompletableFuture<T> completedOn(
       Executor executor, CompletableFuture<T> source) {
     CompletableFuture<T> target = new CompletableFuture<>();
-    source.whenComplete(
-        (value, error) -> {
-          try {
-            executor.execute(() -> complete(target, value, error));
-          } catch (RejectedExecutionException e) {
-            complete(target, value, error);
-          }
-        });
+    source.whenComplete((value, error) -> {
+      try {
+        executor.execute(() -> complete(target, value, error));
+      } catch (RejectedExecutionException e) {
+        complete(target, value, error);
+      }
+    });
     return target;
   }
 
@@ -264,12 +263,11 @@ final class CallEngine {
 
   void close() {
     closed = true;
-    loop.later(
-        () -> {
-          dispatcher.close();
-          drain();
-          masters.close();
-        });
+    loop.later(() -> {
+      dispatcher.close();
+      drain();
+      masters.close();
+    });
     loop.close();
   }
 

@@ -101,10 +101,9 @@ final class IoLoop implements Executor {
   void after(long pauseNanos, Runnable task) {
     try {
       // The listener also runs when closing cancels the timer.
-      loop.execute(
-          () ->
-              loop.schedule(() -> {}, pauseNanos, TimeUnit.NANOSECONDS)
-                  .addListener(timer -> task.run()));
+      loop.execute(() ->
+          loop.schedule(() -> {}, pauseNanos, TimeUnit.NANOSECONDS)
+              .addListener(timer -> task.run()));
     } catch (RejectedExecutionException closed) {
       task.run();
     }

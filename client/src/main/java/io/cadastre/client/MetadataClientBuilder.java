@@ -250,21 +250,20 @@ public final class MetadataClientBuilder {
   /** Authenticates with an access token, like {@link #token(String)}. */
   public MetadataClientBuilder token(SecretReference reference) {
     token =
-        Optional.of(
-            () -> {
-              try {
-                String text = reference.read().strip();
-                // gRPC would log such a header, and send the call without it.
-                if (!text.chars().allMatch(c -> c > ' ' && c <= '~')) {
-                  throw new IOException("expected a token and nothing else");
-                }
-                return text;
-              } catch (IOException e) {
-                throw new MetadataException(
-                    ErrorCode.UNAUTHENTICATED,
-                    "There is no token at " + reference + ": " + e.getMessage());
-              }
-            });
+        Optional.of(() -> {
+          try {
+            String text = reference.read().strip();
+            // gRPC would log such a header, and send the call without it.
+            if (!text.chars().allMatch(c -> c > ' ' && c <= '~')) {
+              throw new IOException("expected a token and nothing else");
+            }
+            return text;
+          } catch (IOException e) {
+            throw new MetadataException(
+                ErrorCode.UNAUTHENTICATED,
+                "There is no token at " + reference + ": " + e.getMessage());
+          }
+        });
     return this;
   }
 

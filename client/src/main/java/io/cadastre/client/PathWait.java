@@ -69,14 +69,13 @@ final class PathWait {
         .send(
             Operation.getStatus(path, options),
             call.withTimeout(Duration.ofMillis(check.timeoutMillis())))
-        .whenComplete(
-            (answer, failure) -> {
-              try {
-                checked(answer, (MetadataException) failure);
-              } catch (RuntimeException e) {
-                result.completeExceptionally(e);
-              }
-            });
+        .whenComplete((answer, failure) -> {
+          try {
+            checked(answer, (MetadataException) failure);
+          } catch (RuntimeException e) {
+            result.completeExceptionally(e);
+          }
+        });
   }
 
   private void checked(Answer<FileStatus> answer, MetadataException failure) {

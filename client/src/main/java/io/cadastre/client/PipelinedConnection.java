@@ -125,18 +125,17 @@ final class PipelinedConnection {
   private final class Events extends ClientCall.Listener<ResponseFrame> {
     @Override
     public void onMessage(ResponseFrame frame) {
-      loop.run(
-          () -> {
-            if (broken) {
-              return;
-            }
-            heardNanos = System.nanoTime();
-            stream.request(1);
-            for (CallResponse response : frame.getResponsesList()) {
-              listener.onResponse(PipelinedConnection.this, frame.getNode(), response);
-            }
-            listener.onFrameEnd();
-          });
+      loop.run(() -> {
+        if (broken) {
+          return;
+        }
+        heardNanos = System.nanoTime();
+        stream.request(1);
+        for (CallResponse response : frame.getResponsesList()) {
+          listener.onResponse(PipelinedConnection.this, frame.getNode(), response);
+        }
+        listener.onFrameEnd();
+      });
     }
 
     @Override

@@ -68,16 +68,15 @@ final class ListStreamTest {
     requests.add(request);
     int[] next = {firstPage(request)};
     AtomicBoolean over = new AtomicBoolean();
-    out.setOnReadyHandler(
-        () -> {
-          while (out.isReady() && next[0] < end) {
-            out.onNext(page(next[0], next[0] == 99));
-            next[0]++;
-          }
-          if (next[0] == end && over.compareAndSet(false, true)) {
-            after.run();
-          }
-        });
+    out.setOnReadyHandler(() -> {
+      while (out.isReady() && next[0] < end) {
+        out.onNext(page(next[0], next[0] == 99));
+        next[0]++;
+      }
+      if (next[0] == end && over.compareAndSet(false, true)) {
+        after.run();
+      }
+    });
   }
 
   private static List<String> names(ListStream stream) {
@@ -112,25 +111,23 @@ final class ListStreamTest {
     AtomicInteger sent = new AtomicInteger();
     one.lister =
         (request, out) ->
-            out.setOnReadyHandler(
-                () -> {
-                  while (out.isReady() && sent.get() < 200_000) {
-                    out.onNext(page(sent.getAndIncrement(), false));
-                  }
-                });
+            out.setOnReadyHandler(() -> {
+              while (out.isReady() && sent.get() < 200_000) {
+                out.onNext(page(sent.getAndIncrement(), false));
+              }
+            });
     try (MetadataClient client = Clients.of(one).listPrefetchPages(2).build();
         ListStream stream = client.list("/d")) {
       assertThat(stream.hasNext()).isTrue();
       // These calls share the listing's connection, so window updates would travel with them.
       await()
-          .until(
-              () -> {
-                int count = sent.get();
-                for (int i = 0; i < 50; i++) {
-                  client.exists("/round-trip");
-                }
-                return sent.get() == count;
-              });
+          .until(() -> {
+            int count = sent.get();
+            for (int i = 0; i < 50; i++) {
+              client.exists("/round-trip");
+            }
+            return sent.get() == count;
+          });
       int before = sent.get();
       for (int i = 0; i < 5_000; i++) {
         stream.next();

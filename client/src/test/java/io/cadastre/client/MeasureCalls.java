@@ -49,13 +49,12 @@ final class MeasureCalls {
     long cpu = ioThreadCpu();
     for (int i = 0; i < threads; i++) {
       callers.add(
-          new Thread(
-              () -> {
-                while (!stop.get()) {
-                  client.call(operation(kind, calls.getAndIncrement()));
-                }
-                callerCpu.addAndGet(threads().getCurrentThreadCpuTime());
-              }));
+          new Thread(() -> {
+            while (!stop.get()) {
+              client.call(operation(kind, calls.getAndIncrement()));
+            }
+            callerCpu.addAndGet(threads().getCurrentThreadCpuTime());
+          }));
     }
     long begin = System.nanoTime();
     callers.forEach(Thread::start);
@@ -89,17 +88,16 @@ final class MeasureCalls {
       MetadataClient client, String kind, AtomicLong calls, AtomicLong open, AtomicBoolean stop) {
     client
         .submit(operation(kind, calls.getAndIncrement()))
-        .whenComplete(
-            (answer, error) -> {
-              if (error != null) {
-                throw new IllegalStateException(error);
-              }
-              if (stop.get()) {
-                open.decrementAndGet();
-              } else {
-                next(client, kind, calls, open, stop);
-              }
-            });
+        .whenComplete((answer, error) -> {
+          if (error != null) {
+            throw new IllegalStateException(error);
+          }
+          if (stop.get()) {
+            open.decrementAndGet();
+          } else {
+            next(client, kind, calls, open, stop);
+          }
+        });
   }
 
   private static void print(

@@ -101,10 +101,9 @@ final class PipelineTest {
     ByteString large = ByteString.copyFrom(new byte[3 << 20]);
     try (MetadataClient client = Clients.of(master).build()) {
       MetadataException error =
-          failureOf(
-              () ->
-                  client.createDirectory(
-                      "/d", DirectoryOptions.DEFAULT.withXattrs(Map.of("x", large))));
+          failureOf(() ->
+              client.createDirectory(
+                  "/d", DirectoryOptions.DEFAULT.withXattrs(Map.of("x", large))));
 
       assertThat(error.code()).isEqualTo(ErrorCode.TOO_LARGE);
       assertThat(client.exists("/a").value()).isTrue();
@@ -138,15 +137,14 @@ final class PipelineTest {
       for (int t = 0; t < threads; t++) {
         int thread = t;
         runs.add(
-            pool.submit(
-                () -> {
-                  for (int i = 0; i < 100; i++) {
-                    String path = "/t" + thread + "/" + i;
-                    assertThat(client.getStatus(path).value().getPath()).isEqualTo(path);
-                    client.createFile(path);
-                  }
-                  return 200;
-                }));
+            pool.submit(() -> {
+              for (int i = 0; i < 100; i++) {
+                String path = "/t" + thread + "/" + i;
+                assertThat(client.getStatus(path).value().getPath()).isEqualTo(path);
+                client.createFile(path);
+              }
+              return 200;
+            }));
       }
       for (Future<Integer> run : runs) {
         assertThat(run.get()).isEqualTo(200);

@@ -37,16 +37,15 @@ final class Async {
     do {
       next = attempt(step);
     } while (next.isDone() && !next.isCompletedExceptionally() && next.join());
-    next.whenComplete(
-        (again, failure) -> {
-          if (failure != null) {
-            result.completeExceptionally(failure);
-          } else if (again) {
-            resume(step, result);
-          } else {
-            result.complete(null);
-          }
-        });
+    next.whenComplete((again, failure) -> {
+      if (failure != null) {
+        result.completeExceptionally(failure);
+      } else if (again) {
+        resume(step, result);
+      } else {
+        result.complete(null);
+      }
+    });
   }
 
   static Throwable cause(Throwable failure) {

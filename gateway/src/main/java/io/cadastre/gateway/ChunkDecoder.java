@@ -128,9 +128,8 @@ final class ChunkDecoder {
           "The body's trailer does not match the header x-amz-trailer");
     }
     if (signed) {
-      values.forEach(
-          (name, value) ->
-              Authentication.verify(signer.trailer(previousSignature, name + ":" + value), given));
+      values.forEach((name, value) ->
+          Authentication.verify(signer.trailer(previousSignature, name + ":" + value), given));
     }
     return trailer.map(values::get);
   }

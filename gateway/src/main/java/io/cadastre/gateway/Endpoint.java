@@ -117,13 +117,12 @@ record Endpoint(
   URI bucketUrl(Mount mount) {
     String region = region(mount);
     URI service =
-        custom.orElseGet(
-            () ->
-                URI.create(
-                    "https://s3."
-                        + region
-                        + ".amazonaws.com"
-                        + (region.startsWith("cn-") ? ".cn" : "")));
+        custom.orElseGet(() ->
+            URI.create(
+                "https://s3."
+                    + region
+                    + ".amazonaws.com"
+                    + (region.startsWith("cn-") ? ".cn" : "")));
     // A wildcard certificate does not cover a bucket name with dots.
     return (custom.isEmpty() || !pathStyle) && mount.bucket().matches("[a-z0-9][a-z0-9-]*[a-z0-9]")
         ? URI.create(service.getScheme() + "://" + mount.bucket() + "." + service.getAuthority())

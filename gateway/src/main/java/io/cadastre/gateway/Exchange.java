@@ -105,14 +105,13 @@ final class Exchange {
     continued = true;
     return client
         .read()
-        .thenApply(
-            message -> {
-              callerCheck.run();
-              byte[] piece = ByteBufUtil.getBytes(((HttpContent) message).content());
-              bodyRead = message instanceof LastHttpContent;
-              log.receivedBytes += piece.length;
-              return piece;
-            });
+        .thenApply(message -> {
+          callerCheck.run();
+          byte[] piece = ByteBufUtil.getBytes(((HttpContent) message).content());
+          bodyRead = message instanceof LastHttpContent;
+          log.receivedBytes += piece.length;
+          return piece;
+        });
   }
 
   boolean isBodyRead() {
@@ -149,12 +148,11 @@ final class Exchange {
   /** For any thread. Bypasses TLS, whose last message would wait behind the unread bytes. */
   private void disconnect() {
     loop()
-        .execute(
-            () -> {
-              if (!ended && client.channel().isOpen()) {
-                client.channel().pipeline().firstContext().close();
-              }
-            });
+        .execute(() -> {
+          if (!ended && client.channel().isOpen()) {
+            client.channel().pipeline().firstContext().close();
+          }
+        });
   }
 
   /** Queues the response's head. The client gets it with the first {@link #write}. */
@@ -198,11 +196,10 @@ final class Exchange {
       return written;
     }
     download.hold(log.user, ClientMemory.WAITING_RESPONSE_BYTES);
-    return written.thenRun(
-        () -> {
-          download.hold(log.user, 0);
-          documents.progressed();
-        });
+    return written.thenRun(() -> {
+      download.hold(log.user, 0);
+      documents.progressed();
+    });
   }
 
   CompletableFuture<Void> respond(int status, HttpHeaders headers, byte[] body) {
@@ -213,12 +210,11 @@ final class Exchange {
   /** Only one piece at a time is copied to direct memory, and each one shows progress. */
   private CompletableFuture<Void> writeInPieces(byte[] body) {
     ByteBuf rest = Unpooled.wrappedBuffer(body);
-    return Async.repeat(
-        () ->
-            rest.readableBytes() > Peer.PIECE_BYTES
-                ? write(new DefaultHttpContent(rest.readRetainedSlice(Peer.PIECE_BYTES)))
-                    .thenApply(written -> true)
-                : write(new DefaultLastHttpContent(rest)).thenApply(written -> false));
+    return Async.repeat(() ->
+        rest.readableBytes() > Peer.PIECE_BYTES
+            ? write(new DefaultHttpContent(rest.readRetainedSlice(Peer.PIECE_BYTES)))
+                .thenApply(written -> true)
+            : write(new DefaultLastHttpContent(rest)).thenApply(written -> false));
   }
 
   CompletableFuture<Void> respond(int status, String contentType, byte[] body) {

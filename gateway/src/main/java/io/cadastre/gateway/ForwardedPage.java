@@ -76,13 +76,10 @@ final class ForwardedPage {
     StoreRequest request = new StoreRequest(store, call, target.mount(), query);
     return request
         .fetch()
-        .thenCompose(
-            response ->
-                response.status().code() == 200
-                    ? request
-                        .readAll()
-                        .thenCompose(body -> accept(checked(parse(body, next), next)))
-                    : request.relay().thenApply(relayed -> false));
+        .thenCompose(response ->
+            response.status().code() == 200
+                ? request.readAll().thenCompose(body -> accept(checked(parse(body, next), next)))
+                : request.relay().thenApply(relayed -> false));
   }
 
   /** Refuses the same incomplete pages as the masters, because a client would trust the result. */

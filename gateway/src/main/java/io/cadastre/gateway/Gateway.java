@@ -51,11 +51,10 @@ public final class Gateway implements AutoCloseable {
         new KeyFile(
             configuration
                 .get(ConfigKeys.GATEWAY_KEYS_FILE)
-                .orElseThrow(
-                    () ->
-                        MetadataException.invalid(
-                            ConfigKeys.GATEWAY_KEYS_FILE.name(),
-                            "is not set; create a key file with `cadastre gateway key --file FILE`")));
+                .orElseThrow(() ->
+                    MetadataException.invalid(
+                        ConfigKeys.GATEWAY_KEYS_FILE.name(),
+                        "is not set; create a key file with `cadastre gateway key --file FILE`")));
     Metrics metrics = new Metrics();
     ProcessMetrics.register(metrics);
     metrics.count(MetricNames.LOG_LINES_DROPPED, Logs::dropped);

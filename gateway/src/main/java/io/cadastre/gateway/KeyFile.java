@@ -101,15 +101,14 @@ final class KeyFile {
     for (int i = 0; i < lines.size(); i++) {
       try {
         GatewayKey.parse(lines.get(i))
-            .ifPresent(
-                key -> {
-                  if (!seen.add(key.id())) {
-                    parsed.remove(key.id());
-                    throw new IllegalArgumentException(
-                        "an earlier line has the same access key; remove one of them");
-                  }
-                  parsed.put(key.id(), key);
-                });
+            .ifPresent(key -> {
+              if (!seen.add(key.id())) {
+                parsed.remove(key.id());
+                throw new IllegalArgumentException(
+                    "an earlier line has the same access key; remove one of them");
+              }
+              parsed.put(key.id(), key);
+            });
       } catch (IllegalArgumentException e) {
         found.add(file + ":" + (i + 1) + ": " + e.getMessage());
       }

@@ -171,15 +171,13 @@ final class Listener implements AutoCloseable {
             .setMaxChunkSize(Peer.PIECE_BYTES);
     channel.pipeline().addLast(new HttpRequestDecoder(limits), new HttpResponseEncoder());
     Peer client = new Peer(channel, timeout, Listener::error);
-    Async.repeat(
-            () ->
-                client
-                    .read()
-                    .thenCompose(
-                        message ->
-                            message instanceof HttpRequest head
-                                ? serve(client, head)
-                                : completedFuture(true)))
+    Async.repeat(() ->
+            client
+                .read()
+                .thenCompose(message ->
+                    message instanceof HttpRequest head
+                        ? serve(client, head)
+                        : completedFuture(true)))
         .whenComplete((ended, failure) -> client.close());
   }
 
@@ -190,19 +188,16 @@ final class Listener implements AutoCloseable {
     }
     Throwable malformed = head.decoderResult().cause();
     Exchange exchange = new Exchange(client, head, memory, () -> stopping || malformed != null);
-    return Async.attempt(
-            () ->
-                malformed == null ? router.handle(exchange) : exchange.fail(invalidHead(malformed)))
+    return Async.attempt(() ->
+            malformed == null ? router.handle(exchange) : exchange.fail(invalidHead(malformed)))
         .exceptionallyCompose(exchange::fail)
-        .whenComplete(
-            (responded, failure) -> {
-              exchange.end();
-              accessLog.record(exchange.log());
-              requests.release();
-            })
-        .thenCompose(
-            responded ->
-                exchange.hasUnreadBody() || malformed != null ? linger(client) : Async.done())
+        .whenComplete((responded, failure) -> {
+          exchange.end();
+          accessLog.record(exchange.log());
+          requests.release();
+        })
+        .thenCompose(responded ->
+            exchange.hasUnreadBody() || malformed != null ? linger(client) : Async.done())
         .thenApply(drained -> exchange.keepsAlive());
   }
 

@@ -36,21 +36,20 @@ final class Listings {
     Exchange exchange = call.exchange();
     return exchange
         .onLoop(target.cluster().list(list.toQuery(target.mount())))
-        .thenCompose(
-            page -> {
-              exchange.log().page = page.getOutcome().name().toLowerCase(Locale.ROOT);
-              if (page.getOutcome() != KeyPage.Outcome.SERVED) {
-                metrics.counter(MetricNames.GATEWAY_PAGES_FORWARDED, exchange.log().page).inc();
-                return Async.repeat(
-                    new ForwardedPage(
-                            store, call, list, target, order(target.mount()), page.getCheckRange())
-                        ::next);
-              }
-              metrics.counter(MetricNames.GATEWAY_PAGES_SERVED).inc();
-              ListResult result = new ListResult(list);
-              result.addServed(target.mount(), page);
-              return exchange.respond(result.toXml(page.hasNextAfter()));
-            });
+        .thenCompose(page -> {
+          exchange.log().page = page.getOutcome().name().toLowerCase(Locale.ROOT);
+          if (page.getOutcome() != KeyPage.Outcome.SERVED) {
+            metrics.counter(MetricNames.GATEWAY_PAGES_FORWARDED, exchange.log().page).inc();
+            return Async.repeat(
+                new ForwardedPage(
+                        store, call, list, target, order(target.mount()), page.getCheckRange())
+                    ::next);
+          }
+          metrics.counter(MetricNames.GATEWAY_PAGES_SERVED).inc();
+          ListResult result = new ListResult(list);
+          result.addServed(target.mount(), page);
+          return exchange.respond(result.toXml(page.hasNextAfter()));
+        });
   }
 
   private KeyOrder order(Mount mount) {
@@ -69,10 +68,9 @@ final class Listings {
     return mounts
         .resolve(
             call, call.request().bucket(), call.request().parameter("prefix"), Mounts.Access.LIST)
-        .thenCompose(
-            target ->
-                call.exchange()
-                    .onLoop(oneDirectory ? target.checkList() : target.checkListAll())
-                    .thenCompose(allowed -> store.forward(call, target.mount()).fetchAndRelay()));
+        .thenCompose(target ->
+            call.exchange()
+                .onLoop(oneDirectory ? target.checkList() : target.checkListAll())
+                .thenCompose(allowed -> store.forward(call, target.mount()).fetchAndRelay()));
   }
 }

@@ -70,21 +70,20 @@ final class Mounts {
   private CompletableFuture<List<Mount>> reload(Operation<MountTable> request) {
     return client
         .submit(request)
-        .thenApply(
-            answer -> {
-              List<Mount> current =
-                  answer.value().getMountsList().stream()
-                      .flatMap(entry -> Mount.of(entry).stream())
-                      .toList();
-              containers =
-                  answer.value().getMountsList().stream()
-                      .map(entry -> CONTAINER.matcher(entry.getStoreUri()))
-                      .filter(Matcher::lookingAt)
-                      .map(uri -> uri.group(1))
-                      .toList();
-              table = current;
-              return current;
-            });
+        .thenApply(answer -> {
+          List<Mount> current =
+              answer.value().getMountsList().stream()
+                  .flatMap(entry -> Mount.of(entry).stream())
+                  .toList();
+          containers =
+              answer.value().getMountsList().stream()
+                  .map(entry -> CONTAINER.matcher(entry.getStoreUri()))
+                  .filter(Matcher::lookingAt)
+                  .map(uri -> uri.group(1))
+                  .toList();
+          table = current;
+          return current;
+        });
   }
 
   CompletableFuture<Target> resolve(S3Call call, String bucket, String key, Access access) {
@@ -100,22 +99,20 @@ final class Mounts {
         mounts -> {
           List<Mount> candidates = ofBucket(mounts, bucket);
           return keys.stream()
-              .map(
-                  key -> {
-                    Mount mount = covering(candidates, bucket, key, access);
-                    return new Target(mount, key, caller.keys(mount.entry()));
-                  })
+              .map(key -> {
+                Mount mount = covering(candidates, bucket, key, access);
+                return new Target(mount, key, caller.keys(mount.entry()));
+              })
               .toList();
         };
-    return Async.attempt(
-        () -> {
-          keys.forEach(key -> check(call.key(), bucket, key, access));
-          try {
-            return completedFuture(lookup.apply(table));
-          } catch (S3Error perhapsStale) {
-            return call.exchange().onLoop(reload()).thenApply(lookup);
-          }
-        });
+    return Async.attempt(() -> {
+      keys.forEach(key -> check(call.key(), bucket, key, access));
+      try {
+        return completedFuture(lookup.apply(table));
+      } catch (S3Error perhapsStale) {
+        return call.exchange().onLoop(reload()).thenApply(lookup);
+      }
+    });
   }
 
   /** An earlier version may be of a private file that was deleted, or of a private directory. */
@@ -161,17 +158,15 @@ final class Mounts {
     return table.stream()
         .filter(mount -> mount.bucket().equals(bucket) && mount.isAt(endpoint.name()))
         .filter(mount -> mount.entry().getWritable())
-        .flatMap(
-            mount ->
-                Stream.concat(
-                        Stream.of(mount.prefix()),
-                        caller.grants().stream().map(GatewayKey.Grant::prefix))
-                    .filter(prefix -> prefix.startsWith(mount.prefix())))
-        .anyMatch(
-            prefix ->
-                prefix.length() > directory.length()
-                    && prefix.startsWith(directory)
-                    && caller.allows(bucket, prefix, Level.RW));
+        .flatMap(mount ->
+            Stream.concat(
+                    Stream.of(mount.prefix()),
+                    caller.grants().stream().map(GatewayKey.Grant::prefix))
+                .filter(prefix -> prefix.startsWith(mount.prefix())))
+        .anyMatch(prefix ->
+            prefix.length() > directory.length()
+                && prefix.startsWith(directory)
+                && caller.allows(bucket, prefix, Level.RW));
   }
 
   /** Returns the bucket's mounts at the gateway's endpoint, and fails if there is none. */
@@ -201,10 +196,9 @@ final class Mounts {
   private static Mount covering(List<Mount> mounts, String bucket, String key, Access access) {
     List<Mount> reached =
         mounts.stream()
-            .filter(
-                mount ->
-                    key.startsWith(mount.prefix())
-                        || (access == Access.LIST && mount.prefix().startsWith(key)))
+            .filter(mount ->
+                key.startsWith(mount.prefix())
+                    || (access == Access.LIST && mount.prefix().startsWith(key)))
             .toList();
     if (reached.stream().noneMatch(mount -> key.startsWith(mount.prefix()))) {
       throw S3Error.denied(

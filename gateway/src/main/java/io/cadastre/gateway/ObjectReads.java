@@ -41,9 +41,8 @@ record ObjectReads(Mounts mounts, Store store, Metrics metrics) {
     }
     return mounts
         .resolve(call, call.request().bucket(), call.request().key(), Mounts.Access.READ)
-        .handle(
-            (target, failure) ->
-                failure == null ? forward(call, target) : probeDirectory(call, S3Error.of(failure)))
+        .handle((target, failure) ->
+            failure == null ? forward(call, target) : probeDirectory(call, S3Error.of(failure)))
         .thenCompose(Function.identity());
   }
 
@@ -51,9 +50,8 @@ record ObjectReads(Mounts mounts, Store store, Metrics metrics) {
     StoreRequest request = store.forward(call, target.mount());
     return call.exchange()
         .onLoop(target.checkRead())
-        .thenCompose(
-            listed ->
-                request.fetch().thenCompose(response -> compare(call, target, listed, response)))
+        .thenCompose(listed ->
+            request.fetch().thenCompose(response -> compare(call, target, listed, response)))
         .thenCompose(compared -> request.relay());
   }
 
@@ -68,18 +66,16 @@ record ObjectReads(Mounts mounts, Store store, Metrics metrics) {
     }
     return mounts
         .resolve(call, call.request().bucket(), call.request().key() + "/", Mounts.Access.READ)
-        .thenCompose(
-            directory -> {
-              StoreRequest request = store.forward(call, directory.mount());
-              return call.exchange()
-                  .onLoop(directory.checkRead())
-                  .thenCompose(allowed -> request.fetch())
-                  .thenCompose(
-                      response ->
-                          response.status().code() == 404 || response.status().code() >= 500
-                              ? request.relay()
-                              : CompletableFuture.failedFuture(refusal));
-            });
+        .thenCompose(directory -> {
+          StoreRequest request = store.forward(call, directory.mount());
+          return call.exchange()
+              .onLoop(directory.checkRead())
+              .thenCompose(allowed -> request.fetch())
+              .thenCompose(response ->
+                  response.status().code() == 404 || response.status().code() >= 500
+                      ? request.relay()
+                      : CompletableFuture.failedFuture(refusal));
+        });
   }
 
   /** Looks the source of a copy up, and fails where a GET of it would. */
@@ -102,9 +98,8 @@ record ObjectReads(Mounts mounts, Store store, Metrics metrics) {
     StoreRequest request = store.forward(read, source.mount());
     return request
         .fetch()
-        .thenCompose(
-            response ->
-                request.readAll().thenCompose(empty -> compare(read, source, listed, response)));
+        .thenCompose(response ->
+            request.readAll().thenCompose(empty -> compare(read, source, listed, response)));
   }
 
   private CompletableFuture<Void> compare(
@@ -134,18 +129,17 @@ record ObjectReads(Mounts mounts, Store store, Metrics metrics) {
     BucketKeys cluster = target.cluster();
     // If the refresh fails, the next read finds the same difference.
     return (jobFails ? cluster.refreshPlan(target.relative()) : cluster.refresh(target.relative()))
-        .handle(
-            (refreshed, failure) -> {
-              if (stalePlan && call.operation() == S3Operation.GetObject) {
-                throw new S3Error(
-                    400,
-                    "StaleListing",
-                    target.key()
-                        + " was replaced in its store, and your last listing showed its old length."
-                        + " Run the query again, or list its directory again");
-              }
-              return null;
-            });
+        .handle((refreshed, failure) -> {
+          if (stalePlan && call.operation() == S3Operation.GetObject) {
+            throw new S3Error(
+                400,
+                "StaleListing",
+                target.key()
+                    + " was replaced in its store, and your last listing showed its old length."
+                    + " Run the query again, or list its directory again");
+          }
+          return null;
+        });
   }
 
   private static boolean differs(S3Call call, KeyStatus listed, HttpResponse response) {

@@ -36,9 +36,8 @@ record ObjectWrites(Mounts mounts, Store store, Uploads uploads, ObjectReads rea
           400, "EntityTooLarge", "One request can upload at most 5 GiB; use a multipart upload");
     }
     return authorize(call)
-        .handle(
-            (write, failure) ->
-                failure == null ? write.stream() : refuse(call, S3Error.of(failure)))
+        .handle((write, failure) ->
+            failure == null ? write.stream() : refuse(call, S3Error.of(failure)))
         .thenCompose(Function.identity());
   }
 
@@ -47,10 +46,8 @@ record ObjectWrites(Mounts mounts, Store store, Uploads uploads, ObjectReads rea
       throw refusal;
     }
     return call.readAll()
-        .thenCompose(
-            empty ->
-                call.exchange()
-                    .respond(200, new DefaultHttpHeaders().set("etag", EMPTY_ETAG), empty));
+        .thenCompose(empty ->
+            call.exchange().respond(200, new DefaultHttpHeaders().set("etag", EMPTY_ETAG), empty));
   }
 
   /**
@@ -94,18 +91,15 @@ record ObjectWrites(Mounts mounts, Store store, Uploads uploads, ObjectReads rea
                 + (version.isEmpty() ? "" : "?" + SigV4.encodeQuery(version)));
     return mounts
         .resolve(call, parts[0], parts[1], Mounts.Access.READ)
-        .thenCompose(
-            from ->
-                call.exchange()
-                    .onLoop(from.checkRead())
-                    .thenCompose(
-                        listed ->
-                            checkNoDirectory(call, from, parts[1]).thenApply(checked -> listed))
-                    .thenCompose(
-                        listed ->
-                            version.isEmpty() && listed.hasShown()
-                                ? copyListed(call, from, listed)
-                                : forward(call)));
+        .thenCompose(from ->
+            call.exchange()
+                .onLoop(from.checkRead())
+                .thenCompose(
+                    listed -> checkNoDirectory(call, from, parts[1]).thenApply(checked -> listed))
+                .thenCompose(listed ->
+                    version.isEmpty() && listed.hasShown()
+                        ? copyListed(call, from, listed)
+                        : forward(call)));
   }
 
   /** Ozone's copy of a real directory, which has no ETag, is a file that blocks the name. */
@@ -115,13 +109,10 @@ record ObjectWrites(Mounts mounts, Store store, Uploads uploads, ObjectReads rea
     }
     return store
         .identify(call, from.mount())
-        .thenCompose(
-            product ->
-                product.mayBeOzone()
-                    ? store
-                        .head(call, from.mount(), source)
-                        .thenAccept(ObjectWrites::refuseDirectory)
-                    : Async.done());
+        .thenCompose(product ->
+            product.mayBeOzone()
+                ? store.head(call, from.mount(), source).thenAccept(ObjectWrites::refuseDirectory)
+                : Async.done());
   }
 
   private static void refuseDirectory(HttpResponse source) {
@@ -135,12 +126,11 @@ record ObjectWrites(Mounts mounts, Store store, Uploads uploads, ObjectReads rea
     boolean ranged = call.forwarded().contains("x-amz-copy-source-range");
     return (ranged ? reads.checkSource(call, from, listed) : Async.done())
         .thenCompose(current -> forward(call))
-        .thenRun(
-            () -> {
-              if (call.exchange().log().status == 404 && !ranged && listed.hasEntry()) {
-                var unused = from.cluster().refreshPlan(from.relative());
-              }
-            });
+        .thenRun(() -> {
+          if (call.exchange().log().status == 404 && !ranged && listed.hasEntry()) {
+            var unused = from.cluster().refreshPlan(from.relative());
+          }
+        });
   }
 
   /** The other calls on one key. */
@@ -164,25 +154,23 @@ record ObjectWrites(Mounts mounts, Store store, Uploads uploads, ObjectReads rea
   /** DeleteObjects. It deletes nothing unless the caller may delete every key. */
   CompletableFuture<Void> deleteAll(S3Call call) {
     return call.readAll()
-        .thenCompose(
-            body -> {
-              Xml delete = Xml.parse(body, "Delete");
-              List<Xml> objects = delete.children("Object");
-              if (objects.isEmpty() || objects.size() > BucketKeys.MAX_KEYS) {
-                throw S3Error.malformedXml(
-                    "DeleteObjects takes from 1 to " + BucketKeys.MAX_KEYS + " objects");
-              }
-              List<String> keys = objects.stream().map(ObjectWrites::keyOf).toList();
-              call.exchange().log().keys = keys;
-              boolean quiet = Boolean.parseBoolean(delete.text("Quiet").strip());
-              return mounts
-                  .resolve(call, call.request().bucket(), keys, access(nameVersions(objects)))
-                  .thenCompose(
-                      targets ->
-                          store
-                              .identify(call, targets.get(0).mount())
-                              .thenCompose(identified -> deleteAll(call, targets, objects, quiet)));
-            });
+        .thenCompose(body -> {
+          Xml delete = Xml.parse(body, "Delete");
+          List<Xml> objects = delete.children("Object");
+          if (objects.isEmpty() || objects.size() > BucketKeys.MAX_KEYS) {
+            throw S3Error.malformedXml(
+                "DeleteObjects takes from 1 to " + BucketKeys.MAX_KEYS + " objects");
+          }
+          List<String> keys = objects.stream().map(ObjectWrites::keyOf).toList();
+          call.exchange().log().keys = keys;
+          boolean quiet = Boolean.parseBoolean(delete.text("Quiet").strip());
+          return mounts
+              .resolve(call, call.request().bucket(), keys, access(nameVersions(objects)))
+              .thenCompose(targets ->
+                  store
+                      .identify(call, targets.get(0).mount())
+                      .thenCompose(identified -> deleteAll(call, targets, objects, quiet)));
+        });
   }
 
   private CompletableFuture<Void> deleteAll(
@@ -237,16 +225,14 @@ record ObjectWrites(Mounts mounts, Store store, Uploads uploads, ObjectReads rea
     boolean versions = call.operation().deletes() && request.query().containsKey("versionId");
     return mounts
         .resolve(call, request.bucket(), request.key(), access(versions))
-        .thenCompose(
-            target -> {
-              return call.exchange()
-                  .onLoop(target.checkWrite())
-                  .thenCompose(allowed -> checkConditions(call, target))
-                  .thenCompose(allowed -> uploads.check(call, target.mount()))
-                  .thenApply(
-                      bound ->
-                          new Write(store, call, List.of(target), versions, uploads.edit(call)));
-            });
+        .thenCompose(target -> {
+          return call.exchange()
+              .onLoop(target.checkWrite())
+              .thenCompose(allowed -> checkConditions(call, target))
+              .thenCompose(allowed -> uploads.check(call, target.mount()))
+              .thenApply(
+                  bound -> new Write(store, call, List.of(target), versions, uploads.edit(call)));
+        });
   }
 
   private CompletableFuture<Void> checkConditions(S3Call call, Target target) {

@@ -142,13 +142,12 @@ final class Payload {
       throw S3Error.incomplete(
           "The body has " + received + " of the announced " + length + " bytes");
     }
-    digests.forEach(
-        (header, digest) -> {
-          if (!Checksums.base64(digest.digest()).equals(expected.get(header))) {
-            String code =
-                header.equals(SigV4.PAYLOAD_HEADER) ? "XAmzContentSHA256Mismatch" : "BadDigest";
-            throw new S3Error(400, code, "The body does not match its " + header);
-          }
-        });
+    digests.forEach((header, digest) -> {
+      if (!Checksums.base64(digest.digest()).equals(expected.get(header))) {
+        String code =
+            header.equals(SigV4.PAYLOAD_HEADER) ? "XAmzContentSHA256Mismatch" : "BadDigest";
+        throw new S3Error(400, code, "The body does not match its " + header);
+      }
+    });
   }
 }

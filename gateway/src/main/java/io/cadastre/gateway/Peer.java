@@ -105,14 +105,13 @@ final class Peer extends ChannelInboundHandlerAdapter {
     waitingSinceNanos = System.nanoTime();
     channel
         .writeAndFlush(message)
-        .addListener(
-            result -> {
-              if (result.isSuccess()) {
-                written.complete(null);
-              } else {
-                written.completeExceptionally(errors.apply(result.cause()));
-              }
-            });
+        .addListener(result -> {
+          if (result.isSuccess()) {
+            written.complete(null);
+          } else {
+            written.completeExceptionally(errors.apply(result.cause()));
+          }
+        });
     return written;
   }
 

@@ -37,16 +37,15 @@ final class Router {
       return monitor.respond(exchange, request.path());
     }
     return dispatch(authenticate(exchange, request))
-        .exceptionallyCompose(
-            failure -> {
-              // The mount is gone. The client's retry must find the current table.
-              boolean unmounted =
-                  Async.cause(failure) instanceof MetadataException cluster
-                      && cluster.code() == ErrorCode.NOT_FOUND;
-              CompletableFuture<?> reloaded =
-                  unmounted ? exchange.onLoop(mounts.reload()) : Async.done();
-              return reloaded.thenCompose(table -> CompletableFuture.failedFuture(failure));
-            });
+        .exceptionallyCompose(failure -> {
+          // The mount is gone. The client's retry must find the current table.
+          boolean unmounted =
+              Async.cause(failure) instanceof MetadataException cluster
+                  && cluster.code() == ErrorCode.NOT_FOUND;
+          CompletableFuture<?> reloaded =
+              unmounted ? exchange.onLoop(mounts.reload()) : Async.done();
+          return reloaded.thenCompose(table -> CompletableFuture.failedFuture(failure));
+        });
   }
 
   private S3Call authenticate(Exchange exchange, S3Request request) {

@@ -42,30 +42,27 @@ record S3Call(
   CompletableFuture<byte[]> read() {
     return exchange
         .read()
-        .thenApply(
-            piece -> {
-              byte[] decoded = payload.decode(piece);
-              if (exchange.isBodyRead()) {
-                payload.finish();
-              }
-              return decoded;
-            });
+        .thenApply(piece -> {
+          byte[] decoded = payload.decode(piece);
+          if (exchange.isBodyRead()) {
+            payload.finish();
+          }
+          return decoded;
+        });
   }
 
   /** Reads and verifies a body that is not an object's contents. */
   CompletableFuture<byte[]> readAll() {
     checkSize(payload.length());
     ByteArrayOutputStream body = new ByteArrayOutputStream();
-    return Async.repeat(
-            () ->
-                read()
-                    .thenApply(
-                        piece -> {
-                          checkSize((long) body.size() + piece.length);
-                          exchange.reserve(piece.length);
-                          body.writeBytes(piece);
-                          return !exchange.isBodyRead();
-                        }))
+    return Async.repeat(() ->
+            read()
+                .thenApply(piece -> {
+                  checkSize((long) body.size() + piece.length);
+                  exchange.reserve(piece.length);
+                  body.writeBytes(piece);
+                  return !exchange.isBodyRead();
+                }))
         .thenApply(unused -> body.toByteArray());
   }
 

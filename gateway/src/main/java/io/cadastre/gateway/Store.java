@@ -62,13 +62,12 @@ record Store(
       return Async.done().thenApply(known -> productFor(mount));
     }
     return head(call, mount, "")
-        .thenApply(
-            response -> {
-              if (product.get().isEmpty() && response.status().code() >= 500) {
-                throw S3Error.unavailable("The store is not ready");
-              }
-              return productFor(mount);
-            });
+        .thenApply(response -> {
+          if (product.get().isEmpty() && response.status().code() >= 500) {
+            throw S3Error.unavailable("The store is not ready");
+          }
+          return productFor(mount);
+        });
   }
 
   /** Sends a HEAD on the gateway's own behalf, for a key or else for the bucket. */

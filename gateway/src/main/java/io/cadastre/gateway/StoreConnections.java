@@ -112,23 +112,22 @@ final class StoreConnections {
             .handler(new HttpClientCodec(limits, false, false))
             .connect(address);
     CompletableFuture<Peer> connected = new CompletableFuture<>();
-    connecting.addListener(
-        result -> {
-          if (!result.isSuccess()) {
-            connected.completeExceptionally(error(result.cause()));
-            return;
-          }
-          Channel channel = connecting.channel();
-          Peer peer = new Peer(channel, timeout, StoreConnections::error);
-          if (secure) {
-            channel
-                .pipeline()
-                .addFirst(
-                    tls.newHandler(
-                        channel.alloc(), address.getHostString(), address.getPort(), blocking));
-          }
-          connected.complete(peer);
-        });
+    connecting.addListener(result -> {
+      if (!result.isSuccess()) {
+        connected.completeExceptionally(error(result.cause()));
+        return;
+      }
+      Channel channel = connecting.channel();
+      Peer peer = new Peer(channel, timeout, StoreConnections::error);
+      if (secure) {
+        channel
+            .pipeline()
+            .addFirst(
+                tls.newHandler(
+                    channel.alloc(), address.getHostString(), address.getPort(), blocking));
+      }
+      connected.complete(peer);
+    });
     return connected;
   }
 

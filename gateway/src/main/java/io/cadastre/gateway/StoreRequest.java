@@ -71,15 +71,14 @@ final class StoreRequest {
   /** Sends a read. If a reused connection fails, it tries once more on a new one. */
   CompletableFuture<HttpResponse> fetch() {
     return finish()
-        .exceptionallyCompose(
-            failure -> {
-              if (!reused) {
-                return CompletableFuture.failedFuture(failure);
-              }
-              peer.close();
-              interrupted = false;
-              return connect(Optional.empty()).thenCompose(connected -> finish());
-            });
+        .exceptionallyCompose(failure -> {
+          if (!reused) {
+            return CompletableFuture.failedFuture(failure);
+          }
+          peer.close();
+          interrupted = false;
+          return connect(Optional.empty()).thenCompose(connected -> finish());
+        });
   }
 
   CompletableFuture<Void> fetchAndRelay() {
@@ -100,14 +99,13 @@ final class StoreRequest {
   /** Sends the rest of the body, and waits for the response's head. */
   CompletableFuture<HttpResponse> finish(byte[]... rest) {
     return connected()
-        .thenCompose(
-            connected -> {
-              if (aborted) {
-                throw lostLease();
-              }
-              finished = true;
-              return send(new DefaultLastHttpContent(Unpooled.wrappedBuffer(rest)));
-            })
+        .thenCompose(connected -> {
+          if (aborted) {
+            throw lostLease();
+          }
+          finished = true;
+          return send(new DefaultLastHttpContent(Unpooled.wrappedBuffer(rest)));
+        })
         .thenCompose(sent -> response())
         .exceptionallyCompose(
             failure -> CompletableFuture.failedFuture(aborted ? lostLease() : failure));
@@ -118,17 +116,15 @@ final class StoreRequest {
   }
 
   CompletableFuture<HttpResponse> response() {
-    return Async.repeat(
-            () ->
-                peer.read()
-                    .thenApply(
-                        message -> {
-                          if (message instanceof HttpResponse head && head.status().code() >= 200) {
-                            response = head;
-                            store.observe(head);
-                          }
-                          return response == null;
-                        }))
+    return Async.repeat(() ->
+            peer.read()
+                .thenApply(message -> {
+                  if (message instanceof HttpResponse head && head.status().code() >= 200) {
+                    response = head;
+                    store.observe(head);
+                  }
+                  return response == null;
+                }))
         .thenApply(unused -> response);
   }
 
@@ -144,11 +140,10 @@ final class StoreRequest {
 
   private CompletableFuture<Void> send(HttpContent content) {
     return peer.write(content)
-        .handle(
-            (written, failure) -> {
-              interrupted |= failure != null || !peer.isQuiet();
-              return null;
-            });
+        .handle((written, failure) -> {
+          interrupted |= failure != null || !peer.isQuiet();
+          return null;
+        });
   }
 
   private CompletableFuture<Void> connected() {
@@ -168,16 +163,15 @@ final class StoreRequest {
   /** Returns the next piece of the response's body, which the caller must release. */
   private CompletableFuture<HttpContent> read() {
     return peer.read()
-        .thenApply(
-            message -> {
-              HttpContent content = ((HttpContent) message).retain();
-              responseRead = content instanceof LastHttpContent;
-              if (responseRead && isReusable()) {
-                store.connections().release(peer, url);
-                peer = null;
-              }
-              return content;
-            });
+        .thenApply(message -> {
+          HttpContent content = ((HttpContent) message).retain();
+          responseRead = content instanceof LastHttpContent;
+          if (responseRead && isReusable()) {
+            store.connections().release(peer, url);
+            peer = null;
+          }
+          return content;
+        });
   }
 
   /** A store that refuses a body may close the connection without announcing that. */
@@ -189,21 +183,19 @@ final class StoreRequest {
 
   CompletableFuture<byte[]> readAll() {
     ByteArrayOutputStream body = new ByteArrayOutputStream();
-    return Async.repeat(
-            () ->
-                read()
-                    .thenApply(
-                        content -> {
-                          byte[] piece = ByteBufUtil.getBytes(content.content());
-                          content.release();
-                          exchange.reserve(piece.length);
-                          body.writeBytes(piece);
-                          if (body.size() > MAX_DOCUMENT_BYTES) {
-                            throw S3Error.unavailable(
-                                "The store's response exceeds " + MAX_DOCUMENT_BYTES + " bytes");
-                          }
-                          return !responseRead;
-                        }))
+    return Async.repeat(() ->
+            read()
+                .thenApply(content -> {
+                  byte[] piece = ByteBufUtil.getBytes(content.content());
+                  content.release();
+                  exchange.reserve(piece.length);
+                  body.writeBytes(piece);
+                  if (body.size() > MAX_DOCUMENT_BYTES) {
+                    throw S3Error.unavailable(
+                        "The store's response exceeds " + MAX_DOCUMENT_BYTES + " bytes");
+                  }
+                  return !responseRead;
+                }))
         .thenApply(unused -> body.toByteArray());
   }
 
@@ -228,15 +220,13 @@ final class StoreRequest {
               body -> beforeEnd.get().thenCompose(ended -> relayError(status, headers, body)));
     }
     exchange.begin(status, edit.isPresent() ? headers.remove("content-length") : headers);
-    return Async.repeat(
-        () ->
-            read()
-                .thenApply(piece -> edit.isPresent() ? edit.get().apply(piece) : piece)
-                .thenCompose(
-                    content ->
-                        (responseRead ? beforeEnd.get() : Async.done())
-                            .thenCompose(ready -> exchange.write(content)))
-                .thenApply(written -> !responseRead));
+    return Async.repeat(() ->
+        read()
+            .thenApply(piece -> edit.isPresent() ? edit.get().apply(piece) : piece)
+            .thenCompose(content ->
+                (responseRead ? beforeEnd.get() : Async.done())
+                    .thenCompose(ready -> exchange.write(content)))
+            .thenApply(written -> !responseRead));
   }
 
   private CompletableFuture<Void> relayError(int status, HttpHeaders headers, byte[] body) {

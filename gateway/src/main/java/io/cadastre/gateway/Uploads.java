@@ -48,11 +48,8 @@ final class Uploads {
     StoreRequest request = store.forward(listing(call), mount);
     return request
         .fetch()
-        .thenCompose(
-            response ->
-                request
-                    .readAll()
-                    .thenAccept(body -> accept(upload, response.status().code(), body)));
+        .thenCompose(response ->
+            request.readAll().thenAccept(body -> accept(upload, response.status().code(), body)));
   }
 
   private void accept(Upload upload, int status, byte[] body) {

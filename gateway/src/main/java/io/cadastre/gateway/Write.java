@@ -78,10 +78,9 @@ final class Write {
             .iterator();
     Xml result = new Xml("DeleteResult");
     return beginLeases()
-        .thenCompose(
-            leased ->
-                Async.repeat(
-                    () -> delete(rest.next(), quiet, result).thenApply(done -> rest.hasNext())))
+        .thenCompose(leased ->
+            Async.repeat(
+                () -> delete(rest.next(), quiet, result).thenApply(done -> rest.hasNext())))
         .thenCompose(deleted -> endLeases())
         .thenCompose(ended -> exchange.respond(result));
   }
@@ -96,21 +95,20 @@ final class Write {
     return request
         .finish()
         .thenCompose(response -> request.readAll().thenApply(body -> response.status()))
-        .thenAccept(
-            status -> {
-              if (!request.isSettled()) {
-                throw S3Error.unavailable("The store could not delete " + key + ": " + status);
-              }
-              if (status.code() >= 300) {
-                result.add(
-                    new Xml("Error")
-                        .add("Key", key)
-                        .add("Code", status.code() == 403 ? "AccessDenied" : "InvalidRequest")
-                        .add("Message", "The store responded with " + status));
-              } else if (!quiet) {
-                result.add(new Xml("Deleted").add("Key", key));
-              }
-            });
+        .thenAccept(status -> {
+          if (!request.isSettled()) {
+            throw S3Error.unavailable("The store could not delete " + key + ": " + status);
+          }
+          if (status.code() >= 300) {
+            result.add(
+                new Xml("Error")
+                    .add("Key", key)
+                    .add("Code", status.code() == 403 ? "AccessDenied" : "InvalidRequest")
+                    .add("Message", "The store responded with " + status));
+          } else if (!quiet) {
+            result.add(new Xml("Deleted").add("Key", key));
+          }
+        });
   }
 
   /** Streams the client's body. */
@@ -122,22 +120,19 @@ final class Write {
     Optional<ChunkEncoder> chunks =
         payload.trailer().map(name -> new ChunkEncoder(payload.length(), name));
     chunks.ifPresent(encoder -> encoder.describe(call.forwarded()));
-    return Async.repeat(
-            () ->
-                call.read()
-                    .thenCompose(
-                        piece ->
-                            holdBack(chunks.map(encoder -> encoder.encode(piece)).orElse(piece)))
-                    .thenApply(sent -> !exchange.isBodyRead() && !request.isInterrupted()))
-        .thenCompose(
-            streamed ->
-                request.isInterrupted()
-                    ? relayRefusal()
-                    : commit(
-                        heldBack,
-                        chunks
-                            .map(encoder -> encoder.end(payload.trailerValue()))
-                            .orElse(new byte[0])));
+    return Async.repeat(() ->
+            call.read()
+                .thenCompose(
+                    piece -> holdBack(chunks.map(encoder -> encoder.encode(piece)).orElse(piece)))
+                .thenApply(sent -> !exchange.isBodyRead() && !request.isInterrupted()))
+        .thenCompose(streamed ->
+            request.isInterrupted()
+                ? relayRefusal()
+                : commit(
+                    heldBack,
+                    chunks
+                        .map(encoder -> encoder.end(payload.trailerValue()))
+                        .orElse(new byte[0])));
   }
 
   /** Keeps this piece, and sends the previous one. */
@@ -153,14 +148,12 @@ final class Write {
   private CompletableFuture<Void> relayRefusal() {
     return request
         .response()
-        .thenCompose(
-            response -> {
-              if (response.status().code() < 300) {
-                throw S3Error.unavailable(
-                    "The store reported success before it had the whole body");
-              }
-              return request.relay();
-            });
+        .thenCompose(response -> {
+          if (response.status().code() < 300) {
+            throw S3Error.unavailable("The store reported success before it had the whole body");
+          }
+          return request.relay();
+        });
   }
 
   private CompletableFuture<Void> commit(byte[]... rest) {
@@ -175,11 +168,10 @@ final class Write {
             .loop()
             .scheduleAtFixedRate(
                 this::renewLeases, RENEW_MILLIS, RENEW_MILLIS, TimeUnit.MILLISECONDS);
-    exchange.atEnd(
-        () -> {
-          renewals.cancel(false);
-          endLeases();
-        });
+    exchange.atEnd(() -> {
+      renewals.cancel(false);
+      endLeases();
+    });
     return Async.all(
         targets.stream().collect(Collectors.groupingBy(Target::mount)).values().stream()
             .map(this::beginLease));
@@ -191,26 +183,24 @@ final class Write {
     return exchange
         .onLoop(call.operation().deletes() ? cluster.beginDelete(keys) : cluster.beginWrite(keys))
         .thenAccept(leases::add)
-        .thenCompose(
-            leased ->
-                versions
-                    ? exchange.onLoop(cluster.beginWrite(keys)).thenAccept(leases::add)
-                    : Async.done());
+        .thenCompose(leased ->
+            versions
+                ? exchange.onLoop(cluster.beginWrite(keys)).thenAccept(leases::add)
+                : Async.done());
   }
 
   private void renewLeases() {
     exchange
         .onLoop(Async.all(leases.stream().map(KeyLease::renew)))
-        .whenComplete(
-            (renewed, failure) -> {
-              if (failure != null && !leases.isEmpty()) {
-                LOG.warn(
-                    "Aborting a write whose lease cannot be renewed, request={}",
-                    exchange.log().id,
-                    failure);
-                request.abort();
-              }
-            });
+        .whenComplete((renewed, failure) -> {
+          if (failure != null && !leases.isEmpty()) {
+            LOG.warn(
+                "Aborting a write whose lease cannot be renewed, request={}",
+                exchange.log().id,
+                failure);
+            request.abort();
+          }
+        });
   }
 
   /** A failure does not fail the write, because the expiry of a lease has the same effect. */

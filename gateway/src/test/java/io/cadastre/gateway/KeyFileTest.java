@@ -112,18 +112,17 @@ class KeyFileTest {
   @Test
   void aDamagedLineIsRefusedOrCanBeWrittenAgain() {
     int refused =
-        RandomInput.refusals(
-            random -> {
-              Optional<GatewayKey> parsed;
-              try {
-                parsed =
-                    GatewayKey.parse(
-                        new String(RandomInput.damage(LINE.getBytes(UTF_8), random), UTF_8));
-              } catch (IllegalArgumentException e) {
-                throw S3Error.invalid(e.getMessage());
-              }
-              parsed.ifPresent(key -> assertThat(GatewayKey.parse(key.toLine())).contains(key));
-            });
+        RandomInput.refusals(random -> {
+          Optional<GatewayKey> parsed;
+          try {
+            parsed =
+                GatewayKey.parse(
+                    new String(RandomInput.damage(LINE.getBytes(UTF_8), random), UTF_8));
+          } catch (IllegalArgumentException e) {
+            throw S3Error.invalid(e.getMessage());
+          }
+          parsed.ifPresent(key -> assertThat(GatewayKey.parse(key.toLine())).contains(key));
+        });
     assertThat(refused).isBetween(1, RandomInput.SEEDS - 1);
   }
 }

@@ -70,40 +70,38 @@ class SignedRequestsTest {
             .build();
     SignedRequest signed =
         AwsV4HttpSigner.create()
-            .sign(
-                signing -> {
-                  signing
-                      .identity(AwsBasicCredentials.create(KEY.id(), KEY.secret()))
-                      .request(request)
-                      .payload(ContentStreamProvider.fromByteArray(body))
-                      .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, "s3")
-                      .putProperty(AwsV4HttpSigner.REGION_NAME, "any-region")
-                      .putProperty(AwsV4HttpSigner.SIGNING_CLOCK, Clock.fixed(NOW, ZoneOffset.UTC))
-                      .putProperty(AwsV4HttpSigner.DOUBLE_URL_ENCODE, false)
-                      .putProperty(AwsV4HttpSigner.NORMALIZE_PATH, false)
-                      .putProperty(
-                          AwsV4HttpSigner.PAYLOAD_SIGNING_ENABLED,
-                          form != Form.UNSIGNED_TRAILER && form != Form.PRESIGNED)
-                      .putProperty(
-                          AwsV4HttpSigner.CHUNK_ENCODING_ENABLED,
-                          form != Form.HASHED && form != Form.PRESIGNED);
-                  if (form == Form.PRESIGNED) {
-                    signing
-                        .putProperty(
-                            AwsV4HttpSigner.AUTH_LOCATION,
-                            AwsV4HttpSigner.AuthLocation.QUERY_STRING)
-                        .putProperty(AwsV4HttpSigner.EXPIRATION_DURATION, Duration.ofHours(1));
-                  } else if (form == Form.SIGNED_TRAILER || form == Form.UNSIGNED_TRAILER) {
-                    signing.putProperty(
-                        AwsV4HttpSigner.CHECKSUM_ALGORITHM,
-                        List.of(
-                                DefaultChecksumAlgorithm.CRC32,
-                                DefaultChecksumAlgorithm.CRC32C,
-                                DefaultChecksumAlgorithm.SHA1,
-                                DefaultChecksumAlgorithm.SHA256)
-                            .get(body.length % 4));
-                  }
-                });
+            .sign(signing -> {
+              signing
+                  .identity(AwsBasicCredentials.create(KEY.id(), KEY.secret()))
+                  .request(request)
+                  .payload(ContentStreamProvider.fromByteArray(body))
+                  .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, "s3")
+                  .putProperty(AwsV4HttpSigner.REGION_NAME, "any-region")
+                  .putProperty(AwsV4HttpSigner.SIGNING_CLOCK, Clock.fixed(NOW, ZoneOffset.UTC))
+                  .putProperty(AwsV4HttpSigner.DOUBLE_URL_ENCODE, false)
+                  .putProperty(AwsV4HttpSigner.NORMALIZE_PATH, false)
+                  .putProperty(
+                      AwsV4HttpSigner.PAYLOAD_SIGNING_ENABLED,
+                      form != Form.UNSIGNED_TRAILER && form != Form.PRESIGNED)
+                  .putProperty(
+                      AwsV4HttpSigner.CHUNK_ENCODING_ENABLED,
+                      form != Form.HASHED && form != Form.PRESIGNED);
+              if (form == Form.PRESIGNED) {
+                signing
+                    .putProperty(
+                        AwsV4HttpSigner.AUTH_LOCATION, AwsV4HttpSigner.AuthLocation.QUERY_STRING)
+                    .putProperty(AwsV4HttpSigner.EXPIRATION_DURATION, Duration.ofHours(1));
+              } else if (form == Form.SIGNED_TRAILER || form == Form.UNSIGNED_TRAILER) {
+                signing.putProperty(
+                    AwsV4HttpSigner.CHECKSUM_ALGORITHM,
+                    List.of(
+                            DefaultChecksumAlgorithm.CRC32,
+                            DefaultChecksumAlgorithm.CRC32C,
+                            DefaultChecksumAlgorithm.SHA1,
+                            DefaultChecksumAlgorithm.SHA256)
+                        .get(body.length % 4));
+              }
+            });
     URI uri = signed.request().getUri();
     HttpRequest head =
         new DefaultHttpRequest(
@@ -158,10 +156,9 @@ class SignedRequestsTest {
     byte[] body = RandomInput.bytes(new Random(0), 40);
     Wire wire = sign(form, "k", body);
     int refused =
-        RandomInput.refusals(
-            random ->
-                assertThat(decode(wire.head(), RandomInput.damage(wire.body(), random), random))
-                    .isEqualTo(body));
+        RandomInput.refusals(random ->
+            assertThat(decode(wire.head(), RandomInput.damage(wire.body(), random), random))
+                .isEqualTo(body));
     assertThat(refused).isGreaterThan(RandomInput.SEEDS * 9 / 10);
   }
 
@@ -174,20 +171,19 @@ class SignedRequestsTest {
         .headers()
         .forEach(header -> text.append(header.getKey() + ":" + header.getValue() + "\r\n"));
     int refused =
-        RandomInput.refusals(
-            random -> {
-              EmbeddedChannel channel = new EmbeddedChannel(new HttpRequestDecoder());
-              channel.writeInbound(
-                  Unpooled.wrappedBuffer(
-                      RandomInput.damage(text.toString().getBytes(UTF_8), random),
-                      "\r\n\r\n".getBytes(UTF_8)));
-              HttpRequest head = channel.readInbound();
-              channel.finishAndReleaseAll();
-              if (head != null) {
-                verify(head, NOW);
-                assertThat(S3Request.parse(head, "").path()).isEqualTo("/b/some/k y");
-              }
-            });
+        RandomInput.refusals(random -> {
+          EmbeddedChannel channel = new EmbeddedChannel(new HttpRequestDecoder());
+          channel.writeInbound(
+              Unpooled.wrappedBuffer(
+                  RandomInput.damage(text.toString().getBytes(UTF_8), random),
+                  "\r\n\r\n".getBytes(UTF_8)));
+          HttpRequest head = channel.readInbound();
+          channel.finishAndReleaseAll();
+          if (head != null) {
+            verify(head, NOW);
+            assertThat(S3Request.parse(head, "").path()).isEqualTo("/b/some/k y");
+          }
+        });
     assertThat(refused).isGreaterThan(RandomInput.SEEDS * 9 / 10);
   }
 

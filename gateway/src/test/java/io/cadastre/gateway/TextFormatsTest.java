@@ -34,15 +34,13 @@ class TextFormatsTest {
   @Test
   void keysStayText() {
     int refused =
-        RandomInput.refusals(
-            random -> {
-              String key = RandomInput.key(random);
-              assertThat(Xml.parse(new Xml("A").add("Key", key).toDocument(), "A").text("Key"))
-                  .isEqualTo(key);
-              assertThat(list("prefix=" + URLEncoder.encode(key, UTF_8)).prefix()).isEqualTo(key);
-              assertThat(list("continuation-token=" + ListRequest.token(key)).after())
-                  .isEqualTo(key);
-            });
+        RandomInput.refusals(random -> {
+          String key = RandomInput.key(random);
+          assertThat(Xml.parse(new Xml("A").add("Key", key).toDocument(), "A").text("Key"))
+              .isEqualTo(key);
+          assertThat(list("prefix=" + URLEncoder.encode(key, UTF_8)).prefix()).isEqualTo(key);
+          assertThat(list("continuation-token=" + ListRequest.token(key)).after()).isEqualTo(key);
+        });
     assertThat(refused).isZero();
   }
 
@@ -58,11 +56,10 @@ class TextFormatsTest {
         ("prefix=%C3%BC&max-keys=2147483647&continuation-token=" + ListRequest.token("ü/"))
             .getBytes(UTF_8);
     assertThat(
-            RandomInput.refusals(
-                random ->
-                    list(
-                        new String(RandomInput.damage(query, random), ISO_8859_1)
-                            .replaceAll("[\\p{Cntrl} ]", "+"))))
+            RandomInput.refusals(random ->
+                list(
+                    new String(RandomInput.damage(query, random), ISO_8859_1)
+                        .replaceAll("[\\p{Cntrl} ]", "+"))))
         .isPositive();
   }
 

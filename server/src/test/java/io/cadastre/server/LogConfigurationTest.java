@@ -93,14 +93,13 @@ class LogConfigurationTest {
       throws IOException {
     System.setProperty("cadastre.logs.dir", dir.toString());
     String name = "a\nB\r\nB\rB\u000bB\u001eB\u0085B\u2028B\u2029B";
-    errorOutput(
-        () -> {
-          try (LoggerContext context = start(configuration)) {
-            context
-                .getLogger("io.cadastre.Some")
-                .warn("{}", name, new IOException(name, new Error("inner")));
-          }
-        });
+    errorOutput(() -> {
+      try (LoggerContext context = start(configuration)) {
+        context
+            .getLogger("io.cadastre.Some")
+            .warn("{}", name, new IOException(name, new Error("inner")));
+      }
+    });
     String escaped = "a" + "\\nB".repeat(8);
     assertThat(Files.readAllLines(dir.resolve(log)))
         .filteredOn(line -> !line.startsWith("\t"))
@@ -120,18 +119,17 @@ class LogConfigurationTest {
   @Test
   void aCommandShowsErrorsOnlyAndNoStackTraces() {
     String output =
-        errorOutput(
-            () -> {
-              LoggerContext context = start("log4j2-cli.xml");
-              try {
-                context.getLogger("io.cadastre.client.Some").warn("trying the next master");
-                context
-                    .getLogger("io.cadastre.client.Some")
-                    .error("lost", new IllegalStateException("inner"));
-              } finally {
-                context.stop();
-              }
-            });
+        errorOutput(() -> {
+          LoggerContext context = start("log4j2-cli.xml");
+          try {
+            context.getLogger("io.cadastre.client.Some").warn("trying the next master");
+            context
+                .getLogger("io.cadastre.client.Some")
+                .error("lost", new IllegalStateException("inner"));
+          } finally {
+            context.stop();
+          }
+        });
     assertThat(output).isEqualToIgnoringNewLines("cadastre: ERROR i.c.c.Some - lost");
   }
 

@@ -126,19 +126,14 @@ public final class AnyMomentCheck extends Proof {
     int wanted = small() ? 4 : 30;
     Workspace workspace = session.workspace(100);
     CompletableFuture<LoadResult> load =
-        CompletableFuture.supplyAsync(
-            () -> {
-              try {
-                return AsyncLoad.run(
-                    session.client(),
-                    changes(workspace, operations),
-                    16,
-                    small() ? 1 : 4,
-                    UNLIMITED);
-              } catch (InterruptedException e) {
-                throw new IllegalStateException(e);
-              }
-            });
+        CompletableFuture.supplyAsync(() -> {
+          try {
+            return AsyncLoad.run(
+                session.client(), changes(workspace, operations), 16, small() ? 1 : 4, UNLIMITED);
+          } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+          }
+        });
     List<StateHashResult> live = new ArrayList<>();
     int kills = 0;
     while (!load.isDone() || live.size() < wanted) {

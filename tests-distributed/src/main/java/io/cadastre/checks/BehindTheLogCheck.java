@@ -182,15 +182,14 @@ public final class BehindTheLogCheck extends Proof {
     AtomicBoolean back = new AtomicBoolean();
     int rate = small() ? 200 : 2_000;
     CompletableFuture<LoadResult> load =
-        CompletableFuture.supplyAsync(
-            () -> {
-              try {
-                return PacedLoad.run(
-                    session.client(), () -> back.get() ? null : source.next(), rate, UNLIMITED);
-              } catch (InterruptedException e) {
-                throw new IllegalStateException(e);
-              }
-            });
+        CompletableFuture.supplyAsync(() -> {
+          try {
+            return PacedLoad.run(
+                session.client(), () -> back.get() ? null : source.next(), rate, UNLIMITED);
+          } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+          }
+        });
     long start = System.nanoTime();
     cluster.start(away);
     awaitServing();

@@ -77,15 +77,14 @@ public final class KilledBackupsCheck extends Proof {
     AtomicBoolean done = new AtomicBoolean();
     OperationSource changes = workspace.setAttributes(files);
     CompletableFuture<LoadResult> load =
-        CompletableFuture.supplyAsync(
-            () -> {
-              try {
-                return AsyncLoad.run(
-                    session.client(), () -> done.get() ? null : changes.next(), 4, 1, UNLIMITED);
-              } catch (InterruptedException e) {
-                throw new IllegalStateException(e);
-              }
-            });
+        CompletableFuture.supplyAsync(() -> {
+          try {
+            return AsyncLoad.run(
+                session.client(), () -> done.get() ? null : changes.next(), 4, 1, UNLIMITED);
+          } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+          }
+        });
     try {
       oneHash(session, verdict);
       kills(session, verdict);

@@ -84,10 +84,9 @@ public final class UndoDeleteCheck extends Proof {
       AtomicBoolean writing = new AtomicBoolean(true);
       OperationSource creates = elsewhere.createFiles(Long.MAX_VALUE);
       FutureTask<LoadResult> writers =
-          new FutureTask<>(
-              () ->
-                  AsyncLoad.run(
-                      client, () -> writing.get() ? creates.next() : null, WRITERS, 1, UNLIMITED));
+          new FutureTask<>(() ->
+              AsyncLoad.run(
+                  client, () -> writing.get() ? creates.next() : null, WRITERS, 1, UNLIMITED));
       new Thread(writers, "writers").start();
       try {
         deleteAndRestore(verdict);

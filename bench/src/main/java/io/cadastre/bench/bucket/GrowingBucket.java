@@ -85,9 +85,8 @@ public final class GrowingBucket implements AutoCloseable {
     List<String> added = LongStream.range(files, files + count).mapToObj(keys::key).toList();
     files += count;
     bucket.replace(keys.first(files));
-    added.forEach(
-        key ->
-            messages.add(NOTIFICATION.formatted(URLEncoder.encode(key, StandardCharsets.UTF_8))));
+    added.forEach(key ->
+        messages.add(NOTIFICATION.formatted(URLEncoder.encode(key, StandardCharsets.UTF_8))));
     return added;
   }
 

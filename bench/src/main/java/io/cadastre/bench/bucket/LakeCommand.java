@@ -54,11 +54,10 @@ public final class LakeCommand {
   public static void main(String[] arguments) {
     System.exit(
         new CommandLine(new LakeCommand())
-            .setExecutionExceptionHandler(
-                (error, command, parsed) -> {
-                  command.getErr().println(error.getMessage());
-                  return CommandLine.ExitCode.USAGE;
-                })
+            .setExecutionExceptionHandler((error, command, parsed) -> {
+              command.getErr().println(error.getMessage());
+              return CommandLine.ExitCode.USAGE;
+            })
             .execute(arguments));
   }
 

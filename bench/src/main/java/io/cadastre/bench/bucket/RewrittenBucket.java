@@ -68,11 +68,10 @@ public final class RewrittenBucket implements AutoCloseable {
   public String rewrite(int count) {
     return ThreadLocalRandom.current()
         .longs(count, 0, keys.files())
-        .mapToObj(
-            number -> {
-              keys.rewrite(number);
-              return RECORD.formatted(keys.key(number));
-            })
+        .mapToObj(number -> {
+          keys.rewrite(number);
+          return RECORD.formatted(keys.key(number));
+        })
         .collect(Collectors.joining(",", "{\"Records\":[", "]}"));
   }
 

@@ -168,13 +168,12 @@ public final class ProcessCluster implements AutoCloseable {
   public Duration awaitServing(MetadataClient client) {
     long start = System.nanoTime();
     client.withTimeout(SERVES_WITHIN).getStatus("/");
-    processes.forEach(
-        (name, process) -> {
-          if (!process.isAlive()) {
-            throw new IllegalStateException(
-                "Master " + name + " has ended; see " + home(name).resolve("logs"));
-          }
-        });
+    processes.forEach((name, process) -> {
+      if (!process.isAlive()) {
+        throw new IllegalStateException(
+            "Master " + name + " has ended; see " + home(name).resolve("logs"));
+      }
+    });
     return Duration.ofNanos(System.nanoTime() - start);
   }
 

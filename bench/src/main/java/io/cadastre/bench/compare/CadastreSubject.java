@@ -167,16 +167,15 @@ public class CadastreSubject implements Subject {
     String path = request.path();
     return client
         .submit(Operation.createFile(path, FileOptions.DEFAULT))
-        .thenCompose(
-            created -> {
-              String inStore = path.substring(Place.WRITABLE_MOUNT.root().length() + 1);
-              try {
-                Files.createFile(writableStore.resolve(inStore));
-              } catch (IOException e) {
-                throw new UncheckedIOException(e);
-              }
-              return client.submit(Operation.completeFile(path, CompleteOptions.DEFAULT));
-            });
+        .thenCompose(created -> {
+          String inStore = path.substring(Place.WRITABLE_MOUNT.root().length() + 1);
+          try {
+            Files.createFile(writableStore.resolve(inStore));
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+          return client.submit(Operation.completeFile(path, CompleteOptions.DEFAULT));
+        });
   }
 
   @Override

@@ -225,15 +225,14 @@ public final class Comparison implements Callable<Integer> {
 
   private static List<String> jsonLines(Results results) {
     return results.samples().stream()
-        .map(
-            sample ->
-                sample
-                    .figure()
-                    .json()
-                    .put("system", results.name())
-                    .put("refusals", sample.refusals())
-                    .put("droppedConnections", sample.droppedConnections())
-                    .toString())
+        .map(sample ->
+            sample
+                .figure()
+                .json()
+                .put("system", results.name())
+                .put("refusals", sample.refusals())
+                .put("droppedConnections", sample.droppedConnections())
+                .toString())
         .toList();
   }
 

@@ -50,13 +50,12 @@ record Contender(String label, String subject, String classPath, List<String> jv
     Path real = directory.toAbsolutePath().normalize();
     Path installation =
         installationIn(real)
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "--baseline: "
-                            + real
-                            + " is neither an installation nor a built checkout."
-                            + " Unpack a release there, or run `mvn -DskipTests package` in it."));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "--baseline: "
+                        + real
+                        + " is neither an installation nor a built checkout."
+                        + " Unpack a release there, or run `mvn -DskipTests package` in it."));
     return new Contender(
         Machine.commit(real).orElse(real.getFileName().toString()),
         CadastreSubject.class.getName(),

@@ -93,14 +93,13 @@ public final class AsyncLoad {
     }
     AtomicInteger left = new AtomicInteger(next.size());
     for (CompletableFuture<?> response : next) {
-      response.whenComplete(
-          (answer, failure) -> {
-            answered(failure);
-            if (left.decrementAndGet() == 0) {
-              finished(start);
-              send();
-            }
-          });
+      response.whenComplete((answer, failure) -> {
+        answered(failure);
+        if (left.decrementAndGet() == 0) {
+          finished(start);
+          send();
+        }
+      });
     }
   }
 

@@ -39,18 +39,17 @@ public final class PacedLoad {
       open.acquire();
       client
           .submit(operation)
-          .whenComplete(
-              (answer, failure) -> {
-                long nanos = System.nanoTime() - due;
-                synchronized (latencies) {
-                  latencies.recordValue(Math.min(nanos, latencies.getHighestTrackableValue()));
-                  counts[failure == null ? 0 : 1]++;
-                  if (failure != null && firstError[0] == null) {
-                    firstError[0] = failure;
-                  }
-                }
-                open.release();
-              });
+          .whenComplete((answer, failure) -> {
+            long nanos = System.nanoTime() - due;
+            synchronized (latencies) {
+              latencies.recordValue(Math.min(nanos, latencies.getHighestTrackableValue()));
+              counts[failure == null ? 0 : 1]++;
+              if (failure != null && firstError[0] == null) {
+                firstError[0] = failure;
+              }
+            }
+            open.release();
+          });
     }
     open.acquire(MAX_OPEN);
     synchronized (latencies) {

@@ -120,11 +120,10 @@ public final class EventsProof extends Proof {
       Map<String, Long> before = cpuMicros(session);
       follow(client, bucket, webhook, duration, verdict);
       cpuMicros(session)
-          .forEach(
-              (process, micros) ->
-                  verdict.note(
-                      "%s: %d µs of CPU time for each change",
-                      process, (micros - before.getOrDefault(process, 0L)) / changes.get()));
+          .forEach((process, micros) ->
+              verdict.note(
+                  "%s: %d µs of CPU time for each change",
+                  process, (micros - before.getOrDefault(process, 0L)) / changes.get()));
     }
   }
 

@@ -102,18 +102,16 @@ public final class TestReport {
     classes.stream()
         .sorted(Comparator.comparingDouble(TestClass::seconds).reversed())
         .limit(SLOWEST_CLASSES)
-        .forEach(
-            slow ->
-                text.append(
-                    String.format(Locale.ROOT, "  %6.1f s  %s\n", slow.seconds(), slow.name())));
+        .forEach(slow ->
+            text.append(
+                String.format(Locale.ROOT, "  %6.1f s  %s\n", slow.seconds(), slow.name())));
     text.append("\n== Skipped tests").append(skippedByReason.isEmpty() ? ": none\n" : "\n");
-    skippedByReason.forEach(
-        (reason, tests) -> {
-          text.append("  ").append(reason).append('\n');
-          // A quick run skips too many tests to name each one.
-          Stream<String> lines = reason.startsWith("Slow: ") ? countByClass(tests) : tests.stream();
-          lines.forEach(line -> text.append("      ").append(line).append('\n'));
-        });
+    skippedByReason.forEach((reason, tests) -> {
+      text.append("  ").append(reason).append('\n');
+      // A quick run skips too many tests to name each one.
+      Stream<String> lines = reason.startsWith("Slow: ") ? countByClass(tests) : tests.stream();
+      lines.forEach(line -> text.append("      ").append(line).append('\n'));
+    });
     return text.toString();
   }
 }

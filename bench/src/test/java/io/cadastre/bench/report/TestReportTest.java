@@ -17,7 +17,8 @@ class TestReportTest {
         <testsuite name="a.Quick" time="0.25">
           <testcase name="runs" classname="a.Quick"/>
           <testcase name="off" classname="a.Quick"><skipped message="System property [x] does not exist"/></testcase>
-        </testsuite>""");
+        </testsuite>\
+        """);
     Files.writeString(
         Files.createDirectories(checkout.resolve("ufs/s3/target/surefire-reports"))
             .resolve("TEST-b.Slow.xml"),
@@ -29,7 +30,8 @@ class TestReportTest {
             <skipped>org.opentest4j.TestAbortedException: Assumption failed: chromium is not installed
               at b.Slow.browses</skipped>
           </testcase>
-        </testsuite>""");
+        </testsuite>\
+        """);
 
     assertThat(TestReport.of(checkout))
         .isEqualTo(

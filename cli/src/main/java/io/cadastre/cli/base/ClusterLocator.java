@@ -45,12 +45,11 @@ public final class ClusterLocator {
     Configuration configuration = configuration();
     return named(configuration)
         .or(() -> lastLocal(configuration))
-        .orElseThrow(
-            () ->
-                CliFailure.usage(
-                    "No cluster is configured. Pass --masters HOST:PORT,..., set $CADASTRE_MASTERS,"
-                        + " set cadastre.masters in conf/cadastre-site.properties, or start a local"
-                        + " cluster with `cadastre local start`."));
+        .orElseThrow(() ->
+            CliFailure.usage(
+                "No cluster is configured. Pass --masters HOST:PORT,..., set $CADASTRE_MASTERS,"
+                    + " set cadastre.masters in conf/cadastre-site.properties, or start a local"
+                    + " cluster with `cadastre local start`."));
   }
 
   private Optional<ClusterAddress> named(Configuration configuration) {
@@ -87,17 +86,16 @@ public final class ClusterLocator {
       return Optional.empty();
     }
     return lastLocalState()
-        .flatMap(
-            state -> {
-              try (Stream<Path> files = Files.list(state.getParent())) {
-                return files
-                    .map(master -> master.resolve(LOCAL_MASTER_FILE))
-                    .filter(Files::exists)
-                    .min(Comparator.naturalOrder());
-              } catch (IOException e) {
-                throw CliFailure.local("Cannot read " + state.getParent(), e);
-              }
-            })
+        .flatMap(state -> {
+          try (Stream<Path> files = Files.list(state.getParent())) {
+            return files
+                .map(master -> master.resolve(LOCAL_MASTER_FILE))
+                .filter(Files::exists)
+                .min(Comparator.naturalOrder());
+          } catch (IOException e) {
+            throw CliFailure.local("Cannot read " + state.getParent(), e);
+          }
+        })
         .map(this::master);
   }
 
@@ -132,12 +130,11 @@ public final class ClusterLocator {
     return environment
         .variable("CADASTRE_CONF")
         .map(Path::of)
-        .or(
-            () ->
-                environment
-                    .installation()
-                    .map(home -> home.resolve("conf").resolve("cadastre-site.properties"))
-                    .filter(Files::exists));
+        .or(() ->
+            environment
+                .installation()
+                .map(home -> home.resolve("conf").resolve("cadastre-site.properties"))
+                .filter(Files::exists));
   }
 
   /** The options that lead another command to the same configuration file and masters. */
@@ -172,15 +169,14 @@ public final class ClusterLocator {
 
   private Optional<ClusterAddress> lastLocal(Configuration configuration) {
     return lastLocalState()
-        .map(
-            state -> {
-              String members =
-                  PropertiesFile.read(state).getOrDefault(ConfigKeys.CLUSTER_MEMBERS.name(), "");
-              return new ClusterAddress(
-                  clientAddresses(ConfigKeys.CLUSTER_MEMBERS.parse(members, state.toString())),
-                  "the local cluster in " + state.getParent(),
-                  localClient(state.getParent(), options.properties(), configuration));
-            });
+        .map(state -> {
+          String members =
+              PropertiesFile.read(state).getOrDefault(ConfigKeys.CLUSTER_MEMBERS.name(), "");
+          return new ClusterAddress(
+              clientAddresses(ConfigKeys.CLUSTER_MEMBERS.parse(members, state.toString())),
+              "the local cluster in " + state.getParent(),
+              localClient(state.getParent(), options.properties(), configuration));
+        });
   }
 
   private Optional<Path> lastLocalState() {

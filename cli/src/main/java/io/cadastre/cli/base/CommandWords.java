@@ -120,13 +120,12 @@ public final class CommandWords {
   private static void addNamed(Set<String> found, CommandLine group, String word) {
     group
         .getSubcommands()
-        .forEach(
-            (name, command) -> {
-              if (name.toLowerCase(Locale.ROOT).equals(word)) {
-                found.add(command.getCommandSpec().qualifiedName());
-              }
-              addNamed(found, command, word);
-            });
+        .forEach((name, command) -> {
+          if (name.toLowerCase(Locale.ROOT).equals(word)) {
+            found.add(command.getCommandSpec().qualifiedName());
+          }
+          addNamed(found, command, word);
+        });
   }
 
   private static List<String> alike(String word, Collection<String> names) {

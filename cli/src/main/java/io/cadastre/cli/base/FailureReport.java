@@ -88,19 +88,18 @@ public final class FailureReport {
     boolean refused =
         all.containsKey("last " + ErrorInfos.NOT_BEGUN)
             || all.getOrDefault("last error", "").matches("(?s)(BUSY|LOCK_TIMEOUT): .*");
-    all.forEach(
-        (key, value) -> {
-          boolean detail =
-              key.equals("masters")
-                  || (key.startsWith("last ") && !(refused && key.equals("last error")));
-          if (!text.contains(value) && (!detail || context.options().verbose())) {
-            hints
-                .append(hints.isEmpty() ? " (" : ", ")
-                .append(key)
-                .append('=')
-                .append(ListingFormat.printable(value));
-          }
-        });
+    all.forEach((key, value) -> {
+      boolean detail =
+          key.equals("masters")
+              || (key.startsWith("last ") && !(refused && key.equals("last error")));
+      if (!text.contains(value) && (!detail || context.options().verbose())) {
+        hints
+            .append(hints.isEmpty() ? " (" : ", ")
+            .append(key)
+            .append('=')
+            .append(ListingFormat.printable(value));
+      }
+    });
     return hints.isEmpty() ? "" : hints.append(')').toString();
   }
 

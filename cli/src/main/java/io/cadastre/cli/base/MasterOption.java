@@ -63,12 +63,11 @@ public final class MasterOption {
   /** Whether one has let its time pass; one that refuses, or is something else, will not answer. */
   static boolean isAnySilent(List<NodeAnswer> answers) {
     return answers.stream()
-        .anyMatch(
-            answer ->
-                answer
-                    .error()
-                    .filter(error -> error.code() == ErrorCode.DEADLINE_EXCEEDED)
-                    .isPresent());
+        .anyMatch(answer ->
+            answer
+                .error()
+                .filter(error -> error.code() == ErrorCode.DEADLINE_EXCEEDED)
+                .isPresent());
   }
 
   private boolean isChosen(NodeInfo info) {
@@ -83,17 +82,13 @@ public final class MasterOption {
   /** What each master said it is, or why it did not answer. */
   public static String describe(List<NodeAnswer> answers) {
     return answers.stream()
-        .map(
-            answer ->
-                answer.master()
-                    + answer
-                        .info()
-                        .map(info -> " is " + info.getNode() + ", " + info.getRole())
-                        .orElseGet(
-                            () ->
-                                " does not answer ("
-                                    + answer.error().orElseThrow().getMessage()
-                                    + ")"))
+        .map(answer ->
+            answer.master()
+                + answer
+                    .info()
+                    .map(info -> " is " + info.getNode() + ", " + info.getRole())
+                    .orElseGet(() ->
+                        " does not answer (" + answer.error().orElseThrow().getMessage() + ")"))
         .collect(Collectors.joining("; "));
   }
 }

@@ -124,13 +124,11 @@ public final class PathPatterns {
         requireBound(found);
       }
     }
-    found.removeIf(
-        path ->
-            IntStream.range(top, path.depth())
-                .anyMatch(
-                    level ->
-                        withName.contains(path.ancestor(level))
-                            && !path.component(level).equals(pattern.component(level))));
+    found.removeIf(path ->
+        IntStream.range(top, path.depth())
+            .anyMatch(level ->
+                withName.contains(path.ancestor(level))
+                    && !path.component(level).equals(pattern.component(level))));
     return found;
   }
 

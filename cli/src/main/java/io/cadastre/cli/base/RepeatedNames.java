@@ -32,11 +32,10 @@ final class RepeatedNames {
       }
     }
     return repeated.stream()
-        .map(
-            name ->
-                name
-                    + " is given more than once, and only its last value is used; for a list,"
-                    + " separate the entries with commas")
+        .map(name ->
+            name
+                + " is given more than once, and only its last value is used; for a list,"
+                + " separate the entries with commas")
         .toList();
   }
 }

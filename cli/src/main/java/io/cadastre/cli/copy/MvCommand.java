@@ -52,11 +52,10 @@ public final class MvCommand extends TransferCommand {
     Stream.concat(ends.sources().stream(), Stream.of(ends.destination()))
         .filter(CopyEnd::isLocal)
         .findFirst()
-        .ifPresent(
-            local -> {
-              throw CliFailure.usage(
-                  local.text() + " is a local file; use `fs cp` to copy from or to local files");
-            });
+        .ifPresent(local -> {
+          throw CliFailure.usage(
+              local.text() + " is a local file; use `fs cp` to copy from or to local files");
+        });
   }
 
   @Override

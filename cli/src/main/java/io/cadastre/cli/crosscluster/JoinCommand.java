@@ -50,12 +50,11 @@ final class JoinCommand extends ManagingCommand {
 
   private List<String> addresses() {
     List<String> all = new ArrayList<>();
-    addresses.forEach(
-        text ->
-            Arrays.stream(text.split(","))
-                .map(String::strip)
-                .filter(part -> !part.isEmpty())
-                .forEach(all::add));
+    addresses.forEach(text ->
+        Arrays.stream(text.split(","))
+            .map(String::strip)
+            .filter(part -> !part.isEmpty())
+            .forEach(all::add));
     return all;
   }
 

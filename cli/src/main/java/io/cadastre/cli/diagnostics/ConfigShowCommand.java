@@ -70,9 +70,8 @@ public final class ConfigShowCommand extends EachMasterCommand {
     Optional<String> exact = ConfigKeys.byName(text).map(ConfigKey::name);
     List<SettingComparison> selected =
         all.stream()
-            .filter(
-                setting ->
-                    exact.map(setting.key()::equals).orElseGet(() -> setting.key().contains(text)))
+            .filter(setting ->
+                exact.map(setting.key()::equals).orElseGet(() -> setting.key().contains(text)))
             .toList();
     if (!selected.isEmpty()) {
       return selected;

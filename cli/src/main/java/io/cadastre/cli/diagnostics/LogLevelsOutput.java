@@ -16,16 +16,15 @@ final class LogLevelsOutput {
   static void print(
       CliContext context, Map<Master, LoggerLevels> masters, Predicate<LoggerLevel> shown) {
     Table table = new Table("MASTER", "LOGGER", "LEVEL", "SOURCE");
-    masters.forEach(
-        (master, levels) -> {
-          for (LoggerLevel level : levels.getLoggersList().stream().filter(shown).toList()) {
-            if (context.json()) {
-              context.output().json(json(master, level));
-            } else {
-              table.row(master.name(), level.getLogger(), level.getLevel(), source(level));
-            }
-          }
-        });
+    masters.forEach((master, levels) -> {
+      for (LoggerLevel level : levels.getLoggersList().stream().filter(shown).toList()) {
+        if (context.json()) {
+          context.output().json(json(master, level));
+        } else {
+          table.row(master.name(), level.getLogger(), level.getLevel(), source(level));
+        }
+      }
+    });
     if (!context.json()) {
       table.lines().forEach(context.output()::line);
     }

@@ -25,14 +25,13 @@ record SettingComparison(String key, Map<String, MasterSetting> values) {
   /** All keys, sorted by name. */
   static List<SettingComparison> of(Map<Master, MasterSettings> masters) {
     Map<String, Map<String, MasterSetting>> byKey = new TreeMap<>();
-    masters.forEach(
-        (master, settings) -> {
-          for (MasterSetting setting : settings.getSettingsList()) {
-            byKey
-                .computeIfAbsent(setting.getKey(), key -> new LinkedHashMap<>())
-                .put(master.name(), setting);
-          }
-        });
+    masters.forEach((master, settings) -> {
+      for (MasterSetting setting : settings.getSettingsList()) {
+        byKey
+            .computeIfAbsent(setting.getKey(), key -> new LinkedHashMap<>())
+            .put(master.name(), setting);
+      }
+    });
     return byKey.entrySet().stream()
         .map(entry -> new SettingComparison(entry.getKey(), entry.getValue()))
         .toList();

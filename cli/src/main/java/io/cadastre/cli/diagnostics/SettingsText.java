@@ -45,24 +45,20 @@ final class SettingsText {
       lines.add("  " + setting.key());
       setting
           .values()
-          .forEach(
-              (master, value) ->
-                  lines.add("    " + master + ": " + text(value, SettingComparison.source(value))));
+          .forEach((master, value) ->
+              lines.add("    " + master + ": " + text(value, SettingComparison.source(value))));
       return;
     }
     Map<String, List<String>> bySource = new LinkedHashMap<>();
     setting
         .values()
-        .forEach(
-            (master, value) ->
-                bySource
-                    .computeIfAbsent(SettingComparison.source(value), source -> new ArrayList<>())
-                    .add(master));
+        .forEach((master, value) ->
+            bySource
+                .computeIfAbsent(SettingComparison.source(value), source -> new ArrayList<>())
+                .add(master));
     List<String> sources = new ArrayList<>();
-    bySource.forEach(
-        (source, names) ->
-            sources.add(
-                names.size() == masters ? source : String.join(", ", names) + ": " + source));
+    bySource.forEach((source, names) ->
+        sources.add(names.size() == masters ? source : String.join(", ", names) + ": " + source));
     MasterSetting first = setting.values().values().iterator().next();
     lines.add("  " + setting.key() + " = " + text(first, String.join("; ", sources)));
   }

@@ -152,13 +152,12 @@ final class CheckedDirectory {
             + ".";
     boolean recreated =
         entries.entrySet().stream()
-            .anyMatch(
-                entry -> {
-                  long created = number(entry.getKey());
-                  return created % CYCLE == CREATE
-                      && created <= required
-                      && inodeIds[slot(created)] != entry.getValue();
-                });
+            .anyMatch(entry -> {
+              long created = number(entry.getKey());
+              return created % CYCLE == CREATE
+                  && created <= required
+                  && inodeIds[slot(created)] != entry.getValue();
+            });
     if (recreated) {
       damage(Kind.REPEATED_CHANGE, "A file of " + path + " was created twice" + evidence);
     } else {

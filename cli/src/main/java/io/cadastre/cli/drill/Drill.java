@@ -177,12 +177,11 @@ final class Drill {
     warnings.addAll(fitness.warnings(quorum));
     Optional<String> running = directory.runningDrill(warnings::add);
     warnings.forEach(output::warn);
-    running.ifPresent(
-        other -> {
-          throw new DrillEnded(
-              Verdict.REFUSED,
-              "No fault was started, because another drill is running in " + other + ".");
-        });
+    running.ifPresent(other -> {
+      throw new DrillEnded(
+          Verdict.REFUSED,
+          "No fault was started, because another drill is running in " + other + ".");
+    });
     mounts.beforeFaults(ClusterHealth.leader(quorum));
   }
 
@@ -234,15 +233,14 @@ final class Drill {
     return settings
         .maxPause()
         .filter(limit -> pause > limit.toMillis())
-        .map(
-            limit ->
-                new DrillEnded(
-                    Verdict.LIMIT_EXCEEDED,
-                    "The guarantees held, but a call waited "
-                        + TimeText.elapsed(pause)
-                        + ", and --max-pause is "
-                        + TimeText.elapsed(limit.toMillis())
-                        + "."))
+        .map(limit ->
+            new DrillEnded(
+                Verdict.LIMIT_EXCEEDED,
+                "The guarantees held, but a call waited "
+                    + TimeText.elapsed(pause)
+                    + ", and --max-pause is "
+                    + TimeText.elapsed(limit.toMillis())
+                    + "."))
         .orElse(
             new DrillEnded(
                 Verdict.PASSED,
@@ -389,11 +387,10 @@ final class Drill {
 
   private Optional<Term> failover(QuorumInfo before, Fault fault) {
     return timeline.terms().stream()
-        .filter(
-            term ->
-                term.number() > before.getTerm()
-                    && !term.leader().equals(before.getLeader())
-                    && fault.accepts(term.leader()))
+        .filter(term ->
+            term.number() > before.getTerm()
+                && !term.leader().equals(before.getLeader())
+                && fault.accepts(term.leader()))
         .findFirst();
   }
 

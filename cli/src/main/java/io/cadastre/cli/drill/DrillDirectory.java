@@ -96,10 +96,9 @@ final class DrillDirectory {
     return entries(path.parent().toString(), ListOptions.DEFAULT.withPrefix(PREFIX), warnings)
         .filter(other -> other.getId() < inodeId)
         .map(other -> path.parent().child(other.getName()).toString())
-        .filter(
-            other ->
-                entries(other, ListOptions.DEFAULT.withRecursive(true), warnings)
-                    .anyMatch(entry -> entry.getChangeIndex() > createdIndex))
+        .filter(other ->
+            entries(other, ListOptions.DEFAULT.withRecursive(true), warnings)
+                .anyMatch(entry -> entry.getChangeIndex() > createdIndex))
         .findFirst();
   }
 

@@ -260,13 +260,12 @@ final class DrillRestoreCommand extends CliCommand {
   private static String loss(Optional<Long> entries, long millis) {
     String period = " of the last " + TimeText.elapsed(millis);
     return entries
-        .map(
-            count ->
-                count == 0
-                    ? "nothing"
-                    : SizeText.count(count)
-                        + (count == 1 ? " journal entry" : " journal entries")
-                        + (millis == 0 ? " without changes" : period))
+        .map(count ->
+            count == 0
+                ? "nothing"
+                : SizeText.count(count)
+                    + (count == 1 ? " journal entry" : " journal entries")
+                    + (millis == 0 ? " without changes" : period))
         .orElse("any changes" + period);
   }
 

@@ -52,19 +52,16 @@ final class DrillText {
   static List<String> mountProblems(DrillResult result) {
     return result.mountLookups().stream()
         .filter(lookup -> lookup.status() != MountLookup.Status.OK)
-        .map(
-            lookup ->
-                ListingFormat.printable(
-                    "The mount "
-                        + lookup.mount()
-                        + (lookup.status() == MountLookup.Status.FAILED
-                            ? " failed"
-                            : " was skipped")
-                        + (lookup.round() == 0
-                            ? ""
-                            : " on " + lookup.leader() + " in round " + lookup.round())
-                        + ". "
-                        + lookup.detail()))
+        .map(lookup ->
+            ListingFormat.printable(
+                "The mount "
+                    + lookup.mount()
+                    + (lookup.status() == MountLookup.Status.FAILED ? " failed" : " was skipped")
+                    + (lookup.round() == 0
+                        ? ""
+                        : " on " + lookup.leader() + " in round " + lookup.round())
+                    + ". "
+                    + lookup.detail()))
         .toList();
   }
 
@@ -118,16 +115,13 @@ final class DrillText {
   /** Counts those after the failovers, and the mounts that were skipped from the start. */
   private static String lookups(DrillResult result) {
     return Stream.of(MountLookup.Status.values())
-        .map(
-            status ->
-                result.mountLookups().stream()
-                        .filter(lookup -> lookup.status() == status)
-                        .filter(lookup -> lookup.round() > 0 || status != MountLookup.Status.OK)
-                        .count()
-                    + " "
-                    + (status == MountLookup.Status.OK
-                        ? "OK"
-                        : status.name().toLowerCase(Locale.ROOT)))
+        .map(status ->
+            result.mountLookups().stream()
+                    .filter(lookup -> lookup.status() == status)
+                    .filter(lookup -> lookup.round() > 0 || status != MountLookup.Status.OK)
+                    .count()
+                + " "
+                + (status == MountLookup.Status.OK ? "OK" : status.name().toLowerCase(Locale.ROOT)))
         .collect(Collectors.joining(", "));
   }
 

@@ -60,13 +60,11 @@ record Fitness(List<NodeInfo> statuses, long roundTripMillis) {
     return quorum.getMembersList().stream()
         .filter(QuorumMember::getVoter)
         .flatMap(voter -> of(voter.getNode()).stream())
-        .allMatch(
-            status ->
-                status.getProblemsList().stream()
-                    .anyMatch(
-                        other ->
-                            other.getCheck().equals(problem.getCheck())
-                                && other.getMount().equals(problem.getMount())));
+        .allMatch(status ->
+            status.getProblemsList().stream()
+                .anyMatch(other ->
+                    other.getCheck().equals(problem.getCheck())
+                        && other.getMount().equals(problem.getMount())));
   }
 
   private static String text(FitnessProblem problem) {

@@ -20,13 +20,12 @@ final class Interruption {
   ExitCodes guard(Output output, Callable<ExitCodes> work) throws Exception {
     command = Thread.currentThread();
     try (Unfinished hook = new Unfinished()) {
-      hook.add(
-          () -> {
-            if (!ended.isDone() && !Thread.currentThread().equals(command)) {
-              signal();
-              ended.join();
-            }
-          });
+      hook.add(() -> {
+        if (!ended.isDone() && !Thread.currentThread().equals(command)) {
+          signal();
+          ended.join();
+        }
+      });
       try {
         ExitCodes exit = work.call();
         output.flushUnlessClosed();

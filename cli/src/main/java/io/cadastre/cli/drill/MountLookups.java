@@ -126,12 +126,11 @@ final class MountLookups {
   private static CompletableFuture<Void> stat(MetadataClient leader, String path, int attempts) {
     CompletableFuture<Void> done =
         leader.async().getStatus(path, FROM_STORE).thenAccept(unused -> {});
-    return done.exceptionallyCompose(
-        failure ->
-            attempts == 1 || !NOT_SERVED.contains(errorOf(failure).code())
-                ? done
-                : new CompletableFuture<Void>()
-                    .completeOnTimeout(null, 1, TimeUnit.SECONDS)
-                    .thenCompose(unused -> stat(leader, path, attempts - 1)));
+    return done.exceptionallyCompose(failure ->
+        attempts == 1 || !NOT_SERVED.contains(errorOf(failure).code())
+            ? done
+            : new CompletableFuture<Void>()
+                .completeOnTimeout(null, 1, TimeUnit.SECONDS)
+                .thenCompose(unused -> stat(leader, path, attempts - 1)));
   }
 }

@@ -139,12 +139,11 @@ final class Timeline {
   /** Includes the outages that have not ended, up to now. */
   synchronized List<Outage> outages() {
     List<Outage> all = new ArrayList<>(outages);
-    streaks.forEach(
-        (master, streak) -> {
-          if (!streak.serves()) {
-            all.add(new Outage(master, streak.fromMillis(), now()));
-          }
-        });
+    streaks.forEach((master, streak) -> {
+      if (!streak.serves()) {
+        all.add(new Outage(master, streak.fromMillis(), now()));
+      }
+    });
     return all;
   }
 

@@ -134,16 +134,15 @@ final class TimelineChart {
     }
     timeline.outages().stream()
         .filter(outage -> outage.master().equals(master))
-        .forEach(
-            outage ->
-                bar(
-                    "outage",
-                    top,
-                    outage.fromMillis(),
-                    outage.toMillis(),
-                    master
-                        + " served no reads for "
-                        + TimeText.elapsed(outage.toMillis() - outage.fromMillis())));
+        .forEach(outage ->
+            bar(
+                "outage",
+                top,
+                outage.fromMillis(),
+                outage.toMillis(),
+                master
+                    + " served no reads for "
+                    + TimeText.elapsed(outage.toMillis() - outage.fromMillis())));
   }
 
   private void bar(String style, int top, long fromMillis, long toMillis, String title) {

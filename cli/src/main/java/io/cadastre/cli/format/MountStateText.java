@@ -180,9 +180,8 @@ public final class MountStateText {
     return table.getMountsList().stream()
         .filter(mount -> mount.hasState() && !mount.getState().hasBalance())
         .findAny()
-        .map(
-            mount ->
-                "The balances are left out, because a master responds slowly; try a longer --timeout");
+        .map(mount ->
+            "The balances are left out, because a master responds slowly; try a longer --timeout");
   }
 
   /** The command that sets the sync interval of a mount. */

@@ -77,15 +77,14 @@ final class JournalFormatCommand extends CliCommand {
     Optional<JournalTools.Identity> there = tools.identity(path);
     String question =
         there
-            .map(
-                identity ->
-                    "This deletes the storage of master "
-                        + identity.node()
-                        + " of cluster "
-                        + identity.clusterId()
-                        + " in "
-                        + path
-                        + ". Format it?")
+            .map(identity ->
+                "This deletes the storage of master "
+                    + identity.node()
+                    + " of cluster "
+                    + identity.clusterId()
+                    + " in "
+                    + path
+                    + ". Format it?")
             .orElse("Format " + path + " for master " + node + "?");
     Confirmation.require(context().environment(), yes, question);
     JournalTools.Identity made =

@@ -23,11 +23,10 @@ final class NameOption {
       return ConfigKeys.MASTER_NAME.parse(name, "--name");
     }
     return StorageOption.configuration(context)
-        .orElseThrow(
-            () ->
-                CliFailure.usage(
-                    "Missing master name. Pass --name NAME, or the master's configuration file with"
-                        + " --conf FILE."))
+        .orElseThrow(() ->
+            CliFailure.usage(
+                "Missing master name. Pass --name NAME, or the master's configuration file with"
+                    + " --conf FILE."))
         .get(ConfigKeys.MASTER_NAME);
   }
 }

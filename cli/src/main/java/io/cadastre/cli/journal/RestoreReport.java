@@ -91,9 +91,8 @@ final class RestoreReport {
     note("At " + point() + ", " + options.path + " had " + summary + ".");
     summary
         .mounts()
-        .forEach(
-            (path, mount) ->
-                note("  mount " + below(options.path, path) + " " + mount.getStoreUri()));
+        .forEach((path, mount) ->
+            note("  mount " + below(options.path, path) + " " + mount.getStoreUri()));
   }
 
   void preview(SubtreeSummary summary, Optional<LoadTask> unfinished) {
@@ -111,14 +110,13 @@ final class RestoreReport {
                   ? "The stores of inactive mounts are not checked."
                   : "Files that their store no longer has are reported and not restored."));
     }
-    unfinished.ifPresent(
-        task ->
-            note(
-                "This resumes task "
-                    + task.getTaskId()
-                    + ", which has processed "
-                    + SubtreeSummary.counted(task.getRestore().getPosition(), "entry", "entries")
-                    + "."));
+    unfinished.ifPresent(task ->
+        note(
+            "This resumes task "
+                + task.getTaskId()
+                + ", which has processed "
+                + SubtreeSummary.counted(task.getRestore().getPosition(), "entry", "entries")
+                + "."));
   }
 
   void started(LoadTask task, String resumeCommand) {
@@ -261,20 +259,19 @@ final class RestoreReport {
     List<String> commands = new ArrayList<>();
     summary
         .mounts()
-        .forEach(
-            (relative, before) -> {
-              MountEntry mount = live.get(below(options.into, relative));
-              if (mount != null
-                  && mount.getStoreUri().equals(before.getStoreUri())
-                  && mount.getCondition().startsWith("INACTIVE")) {
-                // Another cluster may still write to the store.
-                boolean writable = before.getWritable() && !options.otherCluster;
-                commands.add(
-                    "cadastre fs update-mount --activate "
-                        + (writable ? "--writable " : "")
-                        + ShellWords.quote(mount.getPath()));
-              }
-            });
+        .forEach((relative, before) -> {
+          MountEntry mount = live.get(below(options.into, relative));
+          if (mount != null
+              && mount.getStoreUri().equals(before.getStoreUri())
+              && mount.getCondition().startsWith("INACTIVE")) {
+            // Another cluster may still write to the store.
+            boolean writable = before.getWritable() && !options.otherCluster;
+            commands.add(
+                "cadastre fs update-mount --activate "
+                    + (writable ? "--writable " : "")
+                    + ShellWords.quote(mount.getPath()));
+          }
+        });
     return commands;
   }
 

@@ -31,11 +31,10 @@ final class StorageOption {
     }
     Configuration configuration =
         configuration(context)
-            .orElseThrow(
-                () ->
-                    CliFailure.usage(
-                        "Missing storage directory. Pass --dir DIR, or the master's configuration file"
-                            + " with --conf FILE."));
+            .orElseThrow(() ->
+                CliFailure.usage(
+                    "Missing storage directory. Pass --dir DIR, or the master's configuration file"
+                        + " with --conf FILE."));
     Path storage = configuration.get(ConfigKeys.MASTER_STORAGE_DIR);
     if (!Files.exists(storage)) {
       checkNew(context, configuration, storage);

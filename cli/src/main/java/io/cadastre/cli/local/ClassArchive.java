@@ -124,10 +124,8 @@ public final class ClassArchive {
   /** Options of a master's JVM; none if there is no archive. */
   public List<String> options() {
     return file.filter(Files::isReadable)
-        .map(
-            found ->
-                List.of(
-                    (aot ? "-XX:AOTCache=" : "-XX:SharedArchiveFile=") + found, "-Xlog:cds*=off"))
+        .map(found ->
+            List.of((aot ? "-XX:AOTCache=" : "-XX:SharedArchiveFile=") + found, "-Xlog:cds*=off"))
         .orElse(List.of());
   }
 

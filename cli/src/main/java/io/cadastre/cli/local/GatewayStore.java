@@ -46,12 +46,11 @@ final class GatewayStore {
         buckets.stream()
             .filter(mount -> mount.getPath().equals(path.toString()))
             .findAny()
-            .orElseThrow(
-                () ->
-                    CliFailure.usage(
-                        "--gateway-mount: no bucket is mounted at "
-                            + path
-                            + "; `cadastre fs mounts` lists the mounts")));
+            .orElseThrow(() ->
+                CliFailure.usage(
+                    "--gateway-mount: no bucket is mounted at "
+                        + path
+                        + "; `cadastre fs mounts` lists the mounts")));
   }
 
   /**

@@ -44,22 +44,22 @@ final class LocalGateway {
   private static final String INSTRUCTIONS =
       """
 
-        For the aws cli:
-          aws configure set --profile cadastre endpoint_url %1$s
-          aws configure set --profile cadastre aws_access_key_id %2$s
-          aws configure set --profile cadastre aws_secret_access_key %3$s
-          aws --profile cadastre s3 ls
+      For the aws cli:
+        aws configure set --profile cadastre endpoint_url %1$s
+        aws configure set --profile cadastre aws_access_key_id %2$s
+        aws configure set --profile cadastre aws_secret_access_key %3$s
+        aws --profile cadastre s3 ls
 
-        For a Trino catalog:
-          fs.s3.enabled=true
-          s3.endpoint=%1$s
-          s3.region=us-east-1
-          s3.path-style-access=true
-          s3.aws-access-key=%2$s
-          s3.aws-secret-key=%4$s
+      For a Trino catalog:
+        fs.s3.enabled=true
+        s3.endpoint=%1$s
+        s3.region=us-east-1
+        s3.path-style-access=true
+        s3.aws-access-key=%2$s
+        s3.aws-secret-key=%4$s
 
-        The gateway serves mounted buckets: cadastre fs mount --writable /lake s3://BUCKET/
-        """;
+      The gateway serves mounted buckets: cadastre fs mount --writable /lake s3://BUCKET/
+      """;
 
   private final LocalDirectory cluster;
   private final MasterDirectory directory;
@@ -210,15 +210,14 @@ final class LocalGateway {
   /** The lines to paste. They use a profile, because masters would inherit exported variables. */
   List<String> instructions() {
     return firstKey()
-        .map(
-            key ->
-                String.format(
-                    Locale.ROOT,
-                    INSTRUCTIONS,
-                    url(),
-                    key.id(),
-                    ShellWords.quote(key.secret()),
-                    key.secret()))
+        .map(key ->
+            String.format(
+                Locale.ROOT,
+                INSTRUCTIONS,
+                url(),
+                key.id(),
+                ShellWords.quote(key.secret()),
+                key.secret()))
         .orElse("Add a key: cadastre gateway key --rw '*' --file " + ShellWords.quote(keyFile()))
         .lines()
         .toList();

@@ -55,10 +55,9 @@ public final class LocalKillCommand extends LocalBase {
       long pid =
           process
               .pid()
-              .orElseThrow(
-                  () ->
-                      new CliFailure(
-                          ExitCodes.CONFLICT, "Master " + member.name() + " is not running."));
+              .orElseThrow(() ->
+                  new CliFailure(
+                      ExitCodes.CONFLICT, "Master " + member.name() + " is not running."));
       if (!process.signal(chosen)) {
         throw new CliFailure(
             ExitCodes.CONFLICT, "Master " + member.name() + " has already exited.");
@@ -85,12 +84,11 @@ public final class LocalKillCommand extends LocalBase {
     return cluster.views().stream()
         .filter(MasterView::leads)
         .findFirst()
-        .orElseThrow(
-            () ->
-                new CliFailure(
-                    ExitCodes.UNAVAILABLE,
-                    "There is no leader; see `cadastre local status`, or name a master with"
-                        + " --master."))
+        .orElseThrow(() ->
+            new CliFailure(
+                ExitCodes.UNAVAILABLE,
+                "There is no leader; see `cadastre local status`, or name a master with"
+                    + " --master."))
         .member();
   }
 }

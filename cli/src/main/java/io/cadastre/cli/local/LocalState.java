@@ -74,12 +74,11 @@ record LocalState(UUID clusterId, ClusterMembers members, boolean formatted) {
    */
   static LocalState require(LocalDirectory directory) {
     return load(directory)
-        .orElseThrow(
-            () ->
-                CliFailure.usage(
-                    "There is no local cluster in "
-                        + directory.path()
-                        + "; create one with `cadastre local start`, or pass its --dir."));
+        .orElseThrow(() ->
+            CliFailure.usage(
+                "There is no local cluster in "
+                    + directory.path()
+                    + "; create one with `cadastre local start`, or pass its --dir."));
   }
 
   void save(LocalDirectory directory) {
@@ -101,13 +100,12 @@ record LocalState(UUID clusterId, ClusterMembers members, boolean formatted) {
   ClusterMember member(String name) {
     return members
         .byName(name)
-        .orElseThrow(
-            () ->
-                CliFailure.usage(
-                    "There is no master '"
-                        + name
-                        + "'; the masters are "
-                        + String.join(", ", members.names())
-                        + "."));
+        .orElseThrow(() ->
+            CliFailure.usage(
+                "There is no master '"
+                    + name
+                    + "'; the masters are "
+                    + String.join(", ", members.names())
+                    + "."));
   }
 }

@@ -32,10 +32,9 @@ public final class MasterPrepareCommand extends CliCommand {
         archive
             .file()
             .filter(Files::isReadable)
-            .orElseThrow(
-                () ->
-                    CliFailure.usage(
-                        "Cannot build the archive. It needs write access to the installation's lib/, and a Java with class data sharing. Masters also run without it."));
+            .orElseThrow(() ->
+                CliFailure.usage(
+                    "Cannot build the archive. It needs write access to the installation's lib/, and a Java with class data sharing. Masters also run without it."));
     if (json()) {
       output().json(Json.object().put("archive", file.toString()));
     } else {

@@ -65,13 +65,12 @@ record MasterView(
             .put("rpc", member.rpc())
             .put("http", member.http())
             .put("role", info.map(NodeInfo::getRole).orElse(null));
-    info.ifPresent(
-        node ->
-            json.put("term", node.getTerm())
-                .put("appliedIndex", node.getAppliedIndex())
-                .put("snapshotIndex", node.getSnapshotIndex())
-                .put("leader", node.getLeaderNode())
-                .time("started", node.getStartedMillis()));
+    info.ifPresent(node ->
+        json.put("term", node.getTerm())
+            .put("appliedIndex", node.getAppliedIndex())
+            .put("snapshotIndex", node.getSnapshotIndex())
+            .put("leader", node.getLeaderNode())
+            .time("started", node.getStartedMillis()));
     return json;
   }
 }

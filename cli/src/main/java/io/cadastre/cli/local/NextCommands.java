@@ -48,15 +48,14 @@ final class NextCommands {
     }
     List<String> lines = new ArrayList<>();
     lines.add("Next: cadastre fs ls /     To stop it: cadastre local stop");
-    before.ifPresent(
-        other ->
-            lines.add(
-                "The default cluster is now the one in "
-                    + started.path()
-                    + ", instead of "
-                    + other.path()
-                    + ". To switch back, run: cadastre local start --dir "
-                    + ShellWords.quote(other.path())));
+    before.ifPresent(other ->
+        lines.add(
+            "The default cluster is now the one in "
+                + started.path()
+                + ", instead of "
+                + other.path()
+                + ". To switch back, run: cadastre local start --dir "
+                + ShellWords.quote(other.path())));
     return lines;
   }
 }

@@ -37,11 +37,10 @@ public final class MasterStartCommand extends CliCommand {
     Path conf =
         new ClusterLocator(context().options(), context().environment())
             .configurationFile()
-            .orElseThrow(
-                () ->
-                    CliFailure.usage(
-                        "No configuration file. Pass --conf FILE, set $CADASTRE_CONF, or create"
-                            + " conf/cadastre-site.properties from its template."));
+            .orElseThrow(() ->
+                CliFailure.usage(
+                    "No configuration file. Pass --conf FILE, set $CADASTRE_CONF, or create"
+                        + " conf/cadastre-site.properties from its template."));
     List<String> arguments = new ArrayList<>(List.of("--conf", conf.toString()));
     context()
         .options()

@@ -113,16 +113,15 @@ public final class UpdateMountCommand extends ClusterCommand {
             + " miss messages. Give it its own queue with --option "
             + QUEUE
             + "=URL");
-    hooked.forEach(
-        (option, mounts) ->
-            noteDropped(
-                client,
-                mounts,
-                option,
-                " has no webhook, because the store sends its events to the original cluster. Give it its"
-                    + " own with --option "
-                    + option
-                    + "=file:PATH"));
+    hooked.forEach((option, mounts) ->
+        noteDropped(
+            client,
+            mounts,
+            option,
+            " has no webhook, because the store sends its events to the original cluster. Give it its"
+                + " own with --option "
+                + option
+                + "=file:PATH"));
     return exit;
   }
 

@@ -135,12 +135,11 @@ public final class UpgradedMounts {
             USER_FILE_METADATA_SYNC_INTERVAL,
             USER_FILE_METADATA_LOAD_TYPE,
             USER_FILE_METADATA_SYNC_SCHEDULE)
-        .flatMap(
-            key ->
-                policies
-                    .effective(path, key.name())
-                    .filter(policy -> !policy.value().equals(settings.get(key.name())))
-                    .stream())
+        .flatMap(key ->
+            policies
+                .effective(path, key.name())
+                .filter(policy -> !policy.value().equals(settings.get(key.name())))
+                .stream())
         .map(PolicyTable.Effective::origin)
         .filter(origin -> outermost.isPrefixOf(origin) && !origin.equals(path))
         .findFirst()

@@ -55,9 +55,8 @@ final class PathConfShowCommand extends ClusterCommand {
     } else {
       policy
           .getPropertiesList()
-          .forEach(
-              property ->
-                  output().line(output().name(property.getKey() + "=" + property.getValue())));
+          .forEach(property ->
+              output().line(output().name(property.getKey() + "=" + property.getValue())));
     }
     return ExitCodes.OK;
   }

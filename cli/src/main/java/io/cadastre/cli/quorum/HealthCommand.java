@@ -77,17 +77,15 @@ public final class HealthCommand extends ClusterCommand {
     } else {
       output().line(quorum.getLeader() + " is the leader and is serving");
       quorum.getConflictsList().forEach(conflict -> output().line("Conflict: " + conflict));
-      unready.forEach(
-          member ->
-              output().line(member.getNode() + " is not serving: it is " + member.getState()));
-      silent.forEach(
-          member ->
-              output()
-                  .line(
-                      member.getNode()
-                          + " is unreachable; the last contact was "
-                          + TimeText.elapsed(member.getLastContactMillis())
-                          + " ago"));
+      unready.forEach(member ->
+          output().line(member.getNode() + " is not serving: it is " + member.getState()));
+      silent.forEach(member ->
+          output()
+              .line(
+                  member.getNode()
+                      + " is unreachable; the last contact was "
+                      + TimeText.elapsed(member.getLastContactMillis())
+                      + " ago"));
       UpgradeText.lines(asked.getUpgrade()).forEach(output()::line);
       warnings.backupsOff().ifPresent(output()::line);
       warnings.lines().forEach(line -> output().line("Warning: " + ListingFormat.printable(line)));

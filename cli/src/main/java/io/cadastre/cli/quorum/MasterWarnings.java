@@ -35,12 +35,11 @@ final class MasterWarnings {
    */
   static MasterWarnings of(AdminClient admin, Map<String, String> addresses) {
     Map<String, CompletableFuture<Report>> reports = new LinkedHashMap<>();
-    addresses.forEach(
-        (name, address) ->
-            reports.put(
-                name,
-                CompletableFuture.supplyAsync(
-                    () -> admin.report(address), task -> Threads.daemon("report", task).start())));
+    addresses.forEach((name, address) ->
+        reports.put(
+            name,
+            CompletableFuture.supplyAsync(
+                () -> admin.report(address), task -> Threads.daemon("report", task).start())));
     MasterWarnings result = new MasterWarnings();
     reports.forEach(result::add);
     return result;

@@ -38,14 +38,13 @@ final class QuorumCheckUpgradeCommand extends ClusterCommand {
     refused.forEach(output()::note);
     List<UpgradedMounts.Change> changes = upgrades ? UpgradedMounts.of(client) : List.of();
     if (json()) {
-      changes.forEach(
-          change ->
-              output()
-                  .json(
-                      Json.object()
-                          .put("becomesExact", change.exact())
-                          .put("reason", change.reason())
-                          .put("mount", MountJson.of(change.mount()))));
+      changes.forEach(change ->
+          output()
+              .json(
+                  Json.object()
+                      .put("becomesExact", change.exact())
+                      .put("reason", change.reason())
+                      .put("mount", MountJson.of(change.mount()))));
     } else if (changes.isEmpty()) {
       output().line("This release changes the freshness of no mount.");
     } else {

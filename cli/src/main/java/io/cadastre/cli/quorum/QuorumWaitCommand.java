@@ -163,14 +163,13 @@ final class QuorumWaitCommand extends ClusterCommand {
         members.stream()
             .filter(each -> each.getNode().equals(node))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    MetadataException.invalid(
-                        "NODE",
-                        "'"
-                            + node
-                            + "' is not a member of this cluster; expected one of "
-                            + members.stream().map(QuorumMember::getNode).toList()));
+            .orElseThrow(() ->
+                MetadataException.invalid(
+                    "NODE",
+                    "'"
+                        + node
+                        + "' is not a member of this cluster; expected one of "
+                        + members.stream().map(QuorumMember::getNode).toList()));
     // By port: an address has more than one name.
     String port = member.getClientAddress().replaceFirst(".*:", ":");
     if (answers.stream().noneMatch(answer -> answer.master().endsWith(port))) {

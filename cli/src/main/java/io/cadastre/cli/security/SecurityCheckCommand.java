@@ -65,11 +65,10 @@ final class SecurityCheckCommand extends CliCommand {
     ReloadingTls own =
         TlsFiles.of(address.configuration())
             .map(ReloadingTls::new)
-            .orElseThrow(
-                () ->
-                    CliFailure.usage(
-                        "Set cadastre.tls.ca to the CA of the cluster (-D, --conf); without it"
-                            + " nothing is encrypted"));
+            .orElseThrow(() ->
+                CliFailure.usage(
+                    "Set cadastre.tls.ca to the CA of the cluster (-D, --conf); without it"
+                        + " nothing is encrypted"));
     boolean good = true;
     Table table = new Table("PORT", "OF", "HOSTS", "ISSUER", "DAYS", "RESULT");
     for (Map.Entry<HostPort, String> port : ports(address).entrySet()) {

@@ -129,14 +129,13 @@ final class SyncStatusText {
       return "retrying";
     }
     return LoadEstimate.of(progress)
-        .map(
-            estimate ->
-                estimate.percent()
-                    + "%"
-                    + estimate
-                        .remainingMillis()
-                        .map(millis -> ", " + TimeText.elapsed(millis) + " left")
-                        .orElse(""))
+        .map(estimate ->
+            estimate.percent()
+                + "%"
+                + estimate
+                    .remainingMillis()
+                    .map(millis -> ", " + TimeText.elapsed(millis) + " left")
+                    .orElse(""))
         .orElse("");
   }
 

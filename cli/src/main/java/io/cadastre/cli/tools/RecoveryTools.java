@@ -90,14 +90,13 @@ final class RecoveryTools {
             + ". Any change that the cluster acknowledged after that is lost.");
     preview
         .restorePlan()
-        .ifPresent(
-            restorePlan ->
-                lines.add(
-                    "Its inode store is rebuilt from backup "
-                        + restorePlan.backup().id()
-                        + " and "
-                        + restorePlan.entries()
-                        + " archived entries."));
+        .ifPresent(restorePlan ->
+            lines.add(
+                "Its inode store is rebuilt from backup "
+                    + restorePlan.backup().id()
+                    + " and "
+                    + restorePlan.entries()
+                    + " archived entries."));
     if (!preview.skipped().isEmpty()) {
       lines.add("This entry is skipped and never takes effect: " + preview.skipped());
     }

@@ -262,16 +262,15 @@ final class RepositoryTools implements BackupTools {
   public List<String> recoveryWindows(Place place) {
     try (RepositoryFiles files = open(place)) {
       return RecoveryWindow.of(new Repository(files)).stream()
-          .map(
-              window ->
-                  "Recovery window from "
-                      + Json.utc(window.fromMillis())
-                      + " to "
-                      + Json.utc(window.toMillis())
-                      + ", index "
-                      + SizeText.count(window.fromIndex())
-                      + " to "
-                      + SizeText.count(window.toIndex()))
+          .map(window ->
+              "Recovery window from "
+                  + Json.utc(window.fromMillis())
+                  + " to "
+                  + Json.utc(window.toMillis())
+                  + ", index "
+                  + SizeText.count(window.fromIndex())
+                  + " to "
+                  + SizeText.count(window.toIndex()))
           .toList();
     }
   }
@@ -422,11 +421,10 @@ final class RepositoryTools implements BackupTools {
     try (RepositoryFiles files = open(place)) {
       return new Repository(files)
           .undoneBefore(plan.backup()).stream()
-              .map(
-                  undone ->
-                      "Warning: a higher epoch has only earlier backups, and is not restored."
-                          + " If its recovery was not undone, pass --backup "
-                          + undone.id())
+              .map(undone ->
+                  "Warning: a higher epoch has only earlier backups, and is not restored."
+                      + " If its recovery was not undone, pass --backup "
+                      + undone.id())
               .toList();
     }
   }
@@ -511,18 +509,17 @@ final class RepositoryTools implements BackupTools {
     Path storage = preview.target().storage();
     preview
         .replaced()
-        .ifPresent(
-            old ->
-                lines.add(
-                    storage
-                        + " holds "
-                        + old.nodeName()
-                        + " of cluster "
-                        + old.clusterId()
-                        + (preview.replacedMillis() == 0
-                            ? ""
-                            : ", last changed " + Json.utc(preview.replacedMillis()))
-                        + ". It is not deleted, but moved to a subdirectory replaced-TIME."));
+        .ifPresent(old ->
+            lines.add(
+                storage
+                    + " holds "
+                    + old.nodeName()
+                    + " of cluster "
+                    + old.clusterId()
+                    + (preview.replacedMillis() == 0
+                        ? ""
+                        : ", last changed " + Json.utc(preview.replacedMillis()))
+                    + ". It is not deleted, but moved to a subdirectory replaced-TIME."));
     lines.add(
         "It becomes "
             + preview.target().node()
@@ -562,12 +559,11 @@ final class RepositoryTools implements BackupTools {
             "replaces",
             preview
                 .replaced()
-                .map(
-                    old ->
-                        Json.object()
-                            .put("name", old.nodeName())
-                            .put("clusterId", old.clusterId())
-                            .time("lastChange", preview.replacedMillis()))
+                .map(old ->
+                    Json.object()
+                        .put("name", old.nodeName())
+                        .put("clusterId", old.clusterId())
+                        .time("lastChange", preview.replacedMillis()))
                 .orElse(null))
         .put("removedTokens", List.copyOf(preview.revokedTokens()))
         .put("neededBytes", preview.neededBytes())

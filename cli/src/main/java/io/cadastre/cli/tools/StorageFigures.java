@@ -30,11 +30,10 @@ final class StorageFigures {
     stat.segments()
         .forEach(segment -> figures.put("segment " + segment.name(), segment.bytes() + " bytes"));
     stat.rows()
-        .forEach(
-            (family, rows) ->
-                figures.put(
-                    "rows " + family.storedName(),
-                    rows + " (about " + stat.bytes().get(family) + " bytes)"));
+        .forEach((family, rows) ->
+            figures.put(
+                "rows " + family.storedName(),
+                rows + " (about " + stat.bytes().get(family) + " bytes)"));
     return figures;
   }
 

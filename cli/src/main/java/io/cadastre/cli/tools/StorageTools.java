@@ -57,9 +57,8 @@ public final class StorageTools implements JournalTools {
     List<String> problems = new ArrayList<>();
     report
         .findings()
-        .forEach(
-            finding ->
-                problems.add(finding.severity() + ": " + finding.what() + ". " + finding.advice()));
+        .forEach(finding ->
+            problems.add(finding.severity() + ": " + finding.what() + ". " + finding.advice()));
     return new Verification(report.checked(), problems, report.ok());
   }
 

@@ -33,10 +33,8 @@ final class XattrGetCommand extends ClusterCommand {
         client.getStatus(path.toString()).value().getXattrsList().stream()
             .filter(candidate -> candidate.getName().equals(name))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new CliFailure(
-                        ExitCodes.NO, path + " has no extended attribute '" + name + "'"));
+            .orElseThrow(() ->
+                new CliFailure(ExitCodes.NO, path + " has no extended attribute '" + name + "'"));
     if (json()) {
       output().json(StatusJson.of(xattr));
     } else {

@@ -23,12 +23,11 @@ class ProcessTableTest {
       memory = new byte[64][1 << 20];
       for (int i = 0; i < 200; i++) {
         Thread thread =
-            new Thread(
-                () -> {
-                  while (memory.length > 0) {
-                    java.util.concurrent.locks.LockSupport.park();
-                  }
-                });
+            new Thread(() -> {
+              while (memory.length > 0) {
+                java.util.concurrent.locks.LockSupport.park();
+              }
+            });
         thread.start();
       }
       // None that the system gives to connections, also of other programs.

@@ -146,17 +146,16 @@ final class Attempt {
 
   CompletableFuture<Upload> start(String name) {
     String uploadId = JobDirectory.uploadId(id, started.getAndIncrement());
-    return Parallel.start(
-        () -> {
-          Upload upload = uploader.start(uploadId, name);
-          try {
-            job.add(upload);
-          } catch (IOException | RuntimeException e) {
-            abortUnrecorded(upload, e);
-            throw e;
-          }
-          return upload;
-        });
+    return Parallel.start(() -> {
+      Upload upload = uploader.start(uploadId, name);
+      try {
+        job.add(upload);
+      } catch (IOException | RuntimeException e) {
+        abortUnrecorded(upload, e);
+        throw e;
+      }
+      return upload;
+    });
   }
 
   private void abortUnrecorded(Upload upload, Exception cause) {
@@ -168,17 +167,16 @@ final class Attempt {
   }
 
   CompletableFuture<byte[]> send(int bytes, FunctionRaisingIOE<Uploader, byte[]> part) {
-    return Parallel.start(
-        () -> {
-          try {
-            return part.apply(uploader);
-          } catch (IOException | RuntimeException e) {
-            failure = e;
-            throw e;
-          } finally {
-            room.release(permits(bytes));
-          }
-        });
+    return Parallel.start(() -> {
+      try {
+        return part.apply(uploader);
+      } catch (IOException | RuntimeException e) {
+        failure = e;
+        throw e;
+      } finally {
+        room.release(permits(bytes));
+      }
+    });
   }
 
   /** Waits for the uploads, and offers them as the output of the task. */

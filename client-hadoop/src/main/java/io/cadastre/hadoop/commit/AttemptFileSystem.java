@@ -32,12 +32,11 @@ public final class AttemptFileSystem extends FileSystem {
 
   private static Attempt attemptOf(Path path) throws IOException {
     return Attempt.running(split(path)[1])
-        .orElseThrow(
-            () ->
-                new FileNotFoundException(
-                    path
-                        + " is not in the work directory of a task that runs in this process."
-                        + " With Cadastre's committer, use a relative path or a whole URL"));
+        .orElseThrow(() ->
+            new FileNotFoundException(
+                path
+                    + " is not in the work directory of a task that runs in this process."
+                    + " With Cadastre's committer, use a relative path or a whole URL"));
   }
 
   /** The path relative to the work directory. */

@@ -24,14 +24,13 @@ final class Parallel {
 
   static <T> CompletableFuture<T> start(CallableRaisingIOE<T> work) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    THREADS.execute(
-        () -> {
-          try {
-            result.complete(work.apply());
-          } catch (Throwable e) {
-            result.completeExceptionally(e);
-          }
-        });
+    THREADS.execute(() -> {
+      try {
+        result.complete(work.apply());
+      } catch (Throwable e) {
+        result.completeExceptionally(e);
+      }
+    });
     return result;
   }
 

@@ -55,13 +55,12 @@ final class Request {
 
   /** Refuses a header value that would add another header. */
   void checkHeaders() {
-    headers.forEach(
-        (name, value) -> {
-          if (value.indexOf('\n') >= 0 || value.indexOf('\r') >= 0) {
-            throw new IllegalArgumentException(
-                "The value for the header " + name + " contains a line break");
-          }
-        });
+    headers.forEach((name, value) -> {
+      if (value.indexOf('\n') >= 0 || value.indexOf('\r') >= 0) {
+        throw new IllegalArgumentException(
+            "The value for the header " + name + " contains a line break");
+      }
+    });
   }
 
   /** The bytes for a connection to this master, to be sent in one write. */

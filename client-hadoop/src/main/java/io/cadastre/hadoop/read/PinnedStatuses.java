@@ -65,9 +65,8 @@ final class PinnedStatuses {
         sample
             .getClass()
             .getConstructor(long.class, long.class, Path.class, long.class, TEXT, TEXT, TEXT);
-    return Optional.of(
-        (length, place, etag) ->
-            constructor.newInstance(length, 0L, place, Entry.BLOCK_SIZE, "", etag, null));
+    return Optional.of((length, place, etag) ->
+        constructor.newInstance(length, 0L, place, Entry.BLOCK_SIZE, "", etag, null));
   }
 
   private static boolean comparesEtags(Configuration s3a) {
@@ -106,10 +105,9 @@ final class PinnedStatuses {
                 Path.class,
                 TEXT,
                 TEXT);
-    return Optional.of(
-        (length, place, etag) ->
-            constructor.newInstance(
-                "", "", null, false, length, false, 1, Entry.BLOCK_SIZE, 0L, place, etag, null));
+    return Optional.of((length, place, etag) ->
+        constructor.newInstance(
+            "", "", null, false, length, false, 1, Entry.BLOCK_SIZE, 0L, place, etag, null));
   }
 
   FileStatus of(Entry file, Path place) throws IOException {

@@ -19,9 +19,8 @@ public final class SplitReaders {
   /** Whether one of them has made the current call. */
   public static boolean isCalling() {
     return CallStack.frames().stream()
-        .anyMatch(
-            frame ->
-                frame.getMethodName().equals("getRecordReader")
-                    || Stream.of(READERS).anyMatch(frame.getClassName()::contains));
+        .anyMatch(frame ->
+            frame.getMethodName().equals("getRecordReader")
+                || Stream.of(READERS).anyMatch(frame.getClassName()::contains));
   }
 }

@@ -54,10 +54,8 @@ final class DiskSide implements Side {
 
   static java.nio.file.Path onDisk(Path path) throws IOException {
     return Stores.onDisk(path)
-        .orElseThrow(
-            () ->
-                new IOException(
-                    "This JVM cannot encode the name " + path + "; use a UTF-8 locale"));
+        .orElseThrow(() ->
+            new IOException("This JVM cannot encode the name " + path + "; use a UTF-8 locale"));
   }
 
   static Path inHadoop(java.nio.file.Path path) {

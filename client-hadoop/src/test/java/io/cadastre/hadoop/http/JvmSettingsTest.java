@@ -80,11 +80,10 @@ class JvmSettingsTest {
   }
 
   private static SocketServer proxyThatRequires(String scheme, Handler handler) throws IOException {
-    return new SocketServer(
-        request ->
-            request.headers().getOrDefault("Proxy-Authorization", "").startsWith(scheme)
-                ? handler.respond(request)
-                : response(407, "", "Proxy-Authenticate: " + scheme + CHALLENGE));
+    return new SocketServer(request ->
+        request.headers().getOrDefault("Proxy-Authorization", "").startsWith(scheme)
+            ? handler.respond(request)
+            : response(407, "", "Proxy-Authenticate: " + scheme + CHALLENGE));
   }
 
   private static void useProxies(int... ports) {
@@ -167,11 +166,10 @@ class JvmSettingsTest {
   @Test
   void theAuthenticatorAnswersAReverseProxy() throws IOException {
     try (SocketServer proxy =
-        new SocketServer(
-            request ->
-                "Basic ZXRsOnNlY3JldA==".equals(request.headers().get("Authorization"))
-                    ? respond(request)
-                    : response(401, "", "WWW-Authenticate: Basic" + CHALLENGE))) {
+        new SocketServer(request ->
+            "Basic ZXRsOnNlY3JldA==".equals(request.headers().get("Authorization"))
+                ? respond(request)
+                : response(401, "", "WWW-Authenticate: Basic" + CHALLENGE))) {
       usePassword();
 
       assertWorks(proxy.fileSystem());

@@ -193,10 +193,9 @@ class MastersTest {
     assertThatThrownBy(() -> fileSystem(busy).mkdirs(TABLE))
         .hasMessageStartingWith("It is not known whether the change took effect")
         .hasMessageEndingWith("Last error: no");
-    assertThatThrownBy(
-            () ->
-                fileSystem(cut, master(409, error.formatted("ALREADY_EXISTS", "never", "failed")))
-                    .mkdirs(TABLE))
+    assertThatThrownBy(() ->
+            fileSystem(cut, master(409, error.formatted("ALREADY_EXISTS", "never", "failed")))
+                .mkdirs(TABLE))
         .hasMessage("no");
   }
 
@@ -226,13 +225,12 @@ class MastersTest {
     ServerSocket port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
     FileSystem files = fileSystem("127.0.0.1:" + port.getLocalPort());
     FutureTask<Integer> dying =
-        new FutureTask<>(
-            () -> {
-              try (Socket request = port.accept()) {
-                port.close();
-                return request.getInputStream().read(new byte[8192]);
-              }
-            });
+        new FutureTask<>(() -> {
+          try (Socket request = port.accept()) {
+            port.close();
+            return request.getInputStream().read(new byte[8192]);
+          }
+        });
     new Thread(dying).start();
 
     assertThatThrownBy(() -> files.mkdirs(TABLE))

@@ -36,12 +36,11 @@ class RoutingTest {
     Map<Integer, Long> processes =
         new Random(1)
             .longs(600)
-            .mapToObj(
-                seed -> {
-                  Routing process = new Routing(MASTERS, seed, now::get);
-                  process.failed(0);
-                  return process.order(false).get(0);
-                })
+            .mapToObj(seed -> {
+              Routing process = new Routing(MASTERS, seed, now::get);
+              process.failed(0);
+              return process.order(false).get(0);
+            })
             .collect(Collectors.groupingBy(master -> master, Collectors.counting()));
 
     assertThat(processes).containsOnlyKeys(1, 2);

@@ -55,14 +55,13 @@ public final class SocketServer implements AutoCloseable {
 
   private SocketServer(ServerSocketFactory sockets, Handler handler) throws IOException {
     port = sockets.createServerSocket(0, 100, InetAddress.getLoopbackAddress());
-    start(
-        () -> {
-          while (true) {
-            Socket connection = port.accept();
-            connections.add(connection);
-            start(() -> serve(connection, handler));
-          }
-        });
+    start(() -> {
+      while (true) {
+        Socket connection = port.accept();
+        connections.add(connection);
+        start(() -> serve(connection, handler));
+      }
+    });
   }
 
   /** With a certificate from {@link #CA} that is for 127.0.0.1 only. */

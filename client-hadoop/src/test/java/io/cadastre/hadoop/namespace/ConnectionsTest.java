@@ -53,11 +53,10 @@ class ConnectionsTest {
     CyclicBarrier together = new CyclicBarrier(THREADS);
     ExecutorService threads = Executors.newFixedThreadPool(THREADS);
     try (SocketServer master =
-        new SocketServer(
-            request -> {
-              together.await();
-              return respond(request);
-            })) {
+        new SocketServer(request -> {
+          together.await();
+          return respond(request);
+        })) {
       Configuration configuration = configuration(master.address());
       configuration.set(Settings.TIMEOUT, "5m");
       FileSystem files = fileSystem(configuration);

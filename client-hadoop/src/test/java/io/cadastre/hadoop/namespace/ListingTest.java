@@ -86,11 +86,8 @@ class ListingTest {
 
     assertThat(names()).isEqualTo(IntStream.range(0, 1503).mapToObj(String::valueOf).toList());
     assertThat(master.requests)
-        .extracting(
-            request ->
-                request
-                    .target()
-                    .replaceAll(".*recursive=true(&syncInterval=-1&after=%2Ft%2F)?", ""))
+        .extracting(request ->
+            request.target().replaceAll(".*recursive=true(&syncInterval=-1&after=%2Ft%2F)?", ""))
         .containsExactly("", "1", "1499", "1501", "1502");
   }
 

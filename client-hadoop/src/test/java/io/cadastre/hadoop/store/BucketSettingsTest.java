@@ -38,13 +38,12 @@ class BucketSettingsTest {
   private String settings(boolean agreed, Map<?, ?>... mounts) throws IOException {
     return new BucketSettings(engine, agreed, () -> new Mounts(List.of(mounts)))
         .of("lake")
-        .map(
-            found ->
-                found.get("fs.s3a.endpoint")
-                    + " "
-                    + found.get("fs.s3a.endpoint.region")
-                    + " "
-                    + found.get("fs.s3a.path.style.access"))
+        .map(found ->
+            found.get("fs.s3a.endpoint")
+                + " "
+                + found.get("fs.s3a.endpoint.region")
+                + " "
+                + found.get("fs.s3a.path.style.access"))
         .orElse("");
   }
 

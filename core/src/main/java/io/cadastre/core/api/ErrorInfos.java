@@ -68,14 +68,13 @@ public final class ErrorInfos {
             .setOutcome(ErrorInfo.Outcome.valueOf(advice.outcome().name()));
     error
         .context()
-        .forEach(
-            (key, value) -> {
-              if (key.equals(LEADER)) {
-                info.setLeader(value);
-              } else {
-                info.addContext(Property.newBuilder().setKey(key).setValue(value));
-              }
-            });
+        .forEach((key, value) -> {
+          if (key.equals(LEADER)) {
+            info.setLeader(value);
+          } else {
+            info.addContext(Property.newBuilder().setKey(key).setValue(value));
+          }
+        });
     return info.build();
   }
 

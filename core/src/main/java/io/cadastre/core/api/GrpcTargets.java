@@ -94,12 +94,11 @@ public final class GrpcTargets {
       resolving = true;
       channel
           .getOffloadExecutor()
-          .execute(
-              () -> {
-                ResolutionResult result =
-                    ResolutionResult.newBuilder().setAddressesOrError(lookUp()).build();
-                channel.getSynchronizationContext().execute(() -> report(result));
-              });
+          .execute(() -> {
+            ResolutionResult result =
+                ResolutionResult.newBuilder().setAddressesOrError(lookUp()).build();
+            channel.getSynchronizationContext().execute(() -> report(result));
+          });
     }
 
     private StatusOr<List<EquivalentAddressGroup>> lookUp() {

@@ -84,12 +84,11 @@ public final class KeyOrder {
   public Optional<String> takeWarning() {
     return Optional.ofNullable(crowdedStem)
         .filter(stem -> !warned.getAndSet(true))
-        .map(
-            stem ->
-                "More than a page of keys continue the prefix '"
-                    + stem
-                    + "' with a character above U+FFFF. If a single key continues it with one from"
-                    + " U+E000 to U+FFFF, Ozone may list that key for no S3 client");
+        .map(stem ->
+            "More than a page of keys continue the prefix '"
+                + stem
+                + "' with a character above U+FFFF. If a single key continues it with one from"
+                + " U+E000 to U+FFFF, Ozone may list that key for no S3 client");
   }
 
   boolean trustsRanges() {

@@ -24,12 +24,11 @@ record MixedOrderCheck(ListQuery listing, String stem) {
       return List.of();
     }
     return Stream.of(keys.get(0), keys.get(page.truncated() ? keys.size() - 1 : 0))
-        .flatMap(
-            key ->
-                IntStream.range(listing.prefix().length(), key.length())
-                    .filter(i -> Character.isHighSurrogate(key.charAt(i)))
-                    .limit(1)
-                    .mapToObj(i -> new MixedOrderCheck(listing, key.substring(0, i))))
+        .flatMap(key ->
+            IntStream.range(listing.prefix().length(), key.length())
+                .filter(i -> Character.isHighSurrogate(key.charAt(i)))
+                .limit(1)
+                .mapToObj(i -> new MixedOrderCheck(listing, key.substring(0, i))))
         .distinct()
         .toList();
   }

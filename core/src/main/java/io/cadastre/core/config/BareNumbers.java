@@ -40,12 +40,11 @@ public final class BareNumbers {
    * @throws io.cadastre.core.error.MetadataException INVALID_ARGUMENT
    */
   public static void checkStoreOptions(Map<String, String> options) {
-    options.forEach(
-        (name, text) -> {
-          if (STORE_DURATION.matcher(name).matches() && POSITIVE.matcher(text.strip()).matches()) {
-            DurationType.read(text, name);
-          }
-        });
+    options.forEach((name, text) -> {
+      if (STORE_DURATION.matcher(name).matches() && POSITIVE.matcher(text.strip()).matches()) {
+        DurationType.read(text, name);
+      }
+    });
   }
 
   static Optional<String> duration(String text, Duration usual) {

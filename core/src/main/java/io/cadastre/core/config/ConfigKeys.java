@@ -74,11 +74,10 @@ public final class ConfigKeys
   /** The {@link ConfigKey#warning warnings} about these values, which are mapped by key name. */
   public static List<String> warnings(Map<String, String> values) {
     return values.entrySet().stream()
-        .flatMap(
-            value ->
-                byName(value.getKey())
-                    .flatMap(key -> key.warning(value.getValue(), value.getKey()))
-                    .stream())
+        .flatMap(value ->
+            byName(value.getKey())
+                .flatMap(key -> key.warning(value.getValue(), value.getKey()))
+                .stream())
         .toList();
   }
 
@@ -88,10 +87,8 @@ public final class ConfigKeys
         + ": there is no such key; "
         + AlluxioKeys.advice(lower)
             .or(() -> RenamedKeys.current(lower).map(current -> "rename it to " + current))
-            .or(
-                () ->
-                    NearestName.of(lower, BY_NAME.keySet())
-                        .map(near -> "did you mean " + near + "?"))
+            .or(() ->
+                NearestName.of(lower, BY_NAME.keySet()).map(near -> "did you mean " + near + "?"))
             .orElse("docs/reference/configuration.md lists them all");
   }
 

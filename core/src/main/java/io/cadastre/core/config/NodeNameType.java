@@ -15,13 +15,12 @@ final class NodeNameType implements ValueType<String> {
         !name.isEmpty()
             && name.length() <= MAX_LENGTH
             && name.chars()
-                .allMatch(
-                    c ->
-                        (c >= 'a' && c <= 'z')
-                            || (c >= 'A' && c <= 'Z')
-                            || (c >= '0' && c <= '9')
-                            || c == '-'
-                            || c == '_');
+                .allMatch(c ->
+                    (c >= 'a' && c <= 'z')
+                        || (c >= 'A' && c <= 'Z')
+                        || (c >= '0' && c <= '9')
+                        || c == '-'
+                        || c == '_');
     if (!valid) {
       throw new IllegalArgumentException(
           "'" + name + "' is not a name of 1 to " + MAX_LENGTH + " letters, digits, '-' and '_'");

@@ -33,12 +33,11 @@ public final class UnexpandedPaths {
         .results()
         .findFirst()
         .map(MatchResult::group)
-        .map(
-            placeholder ->
-                "'"
-                    + placeholder
-                    + "' is not expanded, so the path is "
-                    + Path.of(path).toAbsolutePath().normalize()
-                    + "; write the full path that you mean");
+        .map(placeholder ->
+            "'"
+                + placeholder
+                + "' is not expanded, so the path is "
+                + Path.of(path).toAbsolutePath().normalize()
+                + "; write the full path that you mean");
   }
 }

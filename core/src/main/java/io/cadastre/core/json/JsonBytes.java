@@ -157,8 +157,9 @@ final class JsonBytes {
   }
 
   /**
-   * Year, month and day of a day since 1970, by the arithmetic of Howard Hinnant's "chrono-
-   * Compatible Low-Level Date Algorithms": years begin in March, so that the leap day is the last.
+   * Year, month and day of a day since 1970, by the arithmetic of Howard Hinnant's
+   * "chrono-Compatible Low-Level Date Algorithms": years begin in March, so that the leap day is
+   * the last.
    */
   private void date(int day) {
     int shifted = day + 719_468;

@@ -157,15 +157,14 @@ public final class Metrics {
   /** Every series there is now, by name and label values. */
   public List<Series> series() {
     List<Series> series = new ArrayList<>();
-    metrics.forEach(
-        (key, running) ->
-            series.add(
-                new Series(
-                    key.name(),
-                    key.labelValues(),
-                    running.metric,
-                    running.sum.getAsLong(),
-                    running.buckets.get())));
+    metrics.forEach((key, running) ->
+        series.add(
+            new Series(
+                key.name(),
+                key.labelValues(),
+                running.metric,
+                running.sum.getAsLong(),
+                running.buckets.get())));
     series.sort(
         Comparator.comparing((Series one) -> one.name().name())
             .thenComparing(one -> String.join("\0", one.labelValues())));

@@ -30,11 +30,9 @@ public final class CannedAcl {
     return NAMES.stream()
         .filter(name -> withoutSeparators(name).equalsIgnoreCase(withoutSeparators(text)))
         .findFirst()
-        .orElseThrow(
-            () ->
-                MetadataException.invalid(
-                    "option " + OPTION,
-                    "'" + text + "': expected one of " + String.join(", ", NAMES)));
+        .orElseThrow(() ->
+            MetadataException.invalid(
+                "option " + OPTION, "'" + text + "': expected one of " + String.join(", ", NAMES)));
   }
 
   private static String withoutSeparators(String text) {

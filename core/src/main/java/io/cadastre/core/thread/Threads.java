@@ -38,16 +38,14 @@ public final class Threads {
    */
   public static Thread vital(String name, Runnable task, BiConsumer<String, Throwable> halt) {
     Thread thread = daemon(name, task);
-    thread.setUncaughtExceptionHandler(
-        (failed, cause) -> {
-          try {
-            logDeath(failed, cause);
-          } finally {
-            halt.accept(
-                "A vital thread has died: " + name + ". Keep the log, and restart this master",
-                cause);
-          }
-        });
+    thread.setUncaughtExceptionHandler((failed, cause) -> {
+      try {
+        logDeath(failed, cause);
+      } finally {
+        halt.accept(
+            "A vital thread has died: " + name + ". Keep the log, and restart this master", cause);
+      }
+    });
     return thread;
   }
 

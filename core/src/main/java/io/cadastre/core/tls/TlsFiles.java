@@ -37,11 +37,10 @@ public record TlsFiles(Optional<Path> certificate, Optional<Path> key, Path auth
   public static Optional<TlsFiles> of(Configuration configuration) {
     return configuration
         .get(ConfigKeys.TLS_CA)
-        .map(
-            authorities ->
-                new TlsFiles(
-                    configuration.get(ConfigKeys.TLS_CERTIFICATE),
-                    configuration.get(ConfigKeys.TLS_KEY),
-                    authorities));
+        .map(authorities ->
+            new TlsFiles(
+                configuration.get(ConfigKeys.TLS_CERTIFICATE),
+                configuration.get(ConfigKeys.TLS_KEY),
+                authorities));
   }
 }

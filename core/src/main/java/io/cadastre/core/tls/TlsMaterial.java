@@ -79,9 +79,8 @@ record TlsMaterial(
           found.stream()
               .filter(certificate -> fits(key, certificate.getPublicKey()))
               .findFirst()
-              .orElseThrow(
-                  () ->
-                      PemFile.wrong(KEY, keyFile, "is not the key of the certificate in " + file));
+              .orElseThrow(() ->
+                  PemFile.wrong(KEY, keyFile, "is not the key of the certificate in " + file));
       List<X509Certificate> chain = chain(own, found);
       checkDates(file, chain);
       checkIssuer(files, chain, trust);

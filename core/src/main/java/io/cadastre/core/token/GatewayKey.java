@@ -170,11 +170,8 @@ public record GatewayKey(
   /** Whether any grant covers the key, or every key with this prefix. */
   public boolean allows(String bucket, String key, Level needed) {
     return grants.stream()
-        .anyMatch(
-            grant ->
-                grant.isIn(bucket)
-                    && key.startsWith(grant.prefix())
-                    && grant.level().includes(needed));
+        .anyMatch(grant ->
+            grant.isIn(bucket) && key.startsWith(grant.prefix()) && grant.level().includes(needed));
   }
 
   /** Whether any grant is in this bucket. */

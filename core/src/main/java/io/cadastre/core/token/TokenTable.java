@@ -37,8 +37,7 @@ public final class TokenTable {
   public Optional<KnownToken> find(AccessToken shown) {
     byte[] digest = shown.digest().getBytes(StandardCharsets.US_ASCII);
     return byId(shown.id())
-        .filter(
-            known ->
-                MessageDigest.isEqual(known.digest().getBytes(StandardCharsets.US_ASCII), digest));
+        .filter(known ->
+            MessageDigest.isEqual(known.digest().getBytes(StandardCharsets.US_ASCII), digest));
   }
 }

@@ -43,11 +43,10 @@ final class ModelStore {
   Stream<String> all(String prefix, String delimiter) {
     return keys.stream()
         .filter(key -> key.startsWith(prefix))
-        .map(
-            key -> {
-              int at = delimiter.isEmpty() ? -1 : key.indexOf(delimiter, prefix.length());
-              return at < 0 ? key : key.substring(0, at + delimiter.length());
-            })
+        .map(key -> {
+          int at = delimiter.isEmpty() ? -1 : key.indexOf(delimiter, prefix.length());
+          return at < 0 ? key : key.substring(0, at + delimiter.length());
+        })
         .distinct();
   }
 

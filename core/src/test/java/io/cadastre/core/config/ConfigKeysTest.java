@@ -263,9 +263,8 @@ class ConfigKeysTest {
         .contains("did you mean cadastre.user.file.metadata.sync.interval?", AlluxioKeys.GUIDE);
     assertThat(ConfigKeys.unknown("cadastre.master.journal.folder"))
         .contains("did you mean cadastre.master.storage.dir?", AlluxioKeys.GUIDE);
-    AlluxioKeys.RENAMED.forEach(
-        (theirs, ours) ->
-            assertThat(ConfigKeys.unknown("alluxio." + theirs)).contains("cadastre." + ours + "?"));
+    AlluxioKeys.RENAMED.forEach((theirs, ours) ->
+        assertThat(ConfigKeys.unknown("alluxio." + theirs)).contains("cadastre." + ours + "?"));
   }
 
   @Test

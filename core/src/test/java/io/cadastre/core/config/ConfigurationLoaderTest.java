@@ -168,12 +168,11 @@ class ConfigurationLoaderTest {
     assertThatThrownBy(() -> master("cadastre.security.authentication=simple, oidc"))
         .hasMessageContaining("needs cadastre.security.oidc.issuer")
         .hasMessageContaining("needs cadastre.security.oidc.audience");
-    assertThatThrownBy(
-            () ->
-                master(
-                    "cadastre.security.authentication=simple, oidc\n"
-                        + "cadastre.security.oidc.audience=cadastre\n"
-                        + "cadastre.security.oidc.issuer=http://login.example.com"))
+    assertThatThrownBy(() ->
+            master(
+                "cadastre.security.authentication=simple, oidc\n"
+                    + "cadastre.security.oidc.audience=cadastre\n"
+                    + "cadastre.security.oidc.issuer=http://login.example.com"))
         .hasMessageContaining("expected a URL that begins with https://");
   }
 
@@ -343,12 +342,11 @@ class ConfigurationLoaderTest {
     String tls = "\ncadastre.tls.ca=/c\ncadastre.tls.certificate=/m\ncadastre.tls.key=/k\n";
     master(
         "cadastre.master.bind.address=0.0.0.0\ncadastre.security.authentication=CERTIFICATE" + tls);
-    assertThatThrownBy(
-            () ->
-                master(
-                    "cadastre.master.bind.address=0.0.0.0\n"
-                        + "cadastre.security.authentication=certificate, simple"
-                        + tls))
+    assertThatThrownBy(() ->
+            master(
+                "cadastre.master.bind.address=0.0.0.0\n"
+                    + "cadastre.security.authentication=certificate, simple"
+                    + tls))
         .hasMessageContaining("is not a loopback address");
     String all =
         "A master needs either all of cadastre.tls.ca, cadastre.tls.certificate and cadastre.tls.key,"

@@ -57,12 +57,11 @@ class RecentReservoirTest {
     Thread[] threads = new Thread[4];
     for (int t = 0; t < threads.length; t++) {
       threads[t] =
-          new Thread(
-              () -> {
-                for (int i = 0; i < 50_000; i++) {
-                  reservoir.update(1);
-                }
-              });
+          new Thread(() -> {
+            for (int i = 0; i < 50_000; i++) {
+              reservoir.update(1);
+            }
+          });
       threads[t].start();
     }
     for (Thread thread : threads) {

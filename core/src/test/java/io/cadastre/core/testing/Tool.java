@@ -136,11 +136,10 @@ public enum Tool {
   private static Stream<Path> inPath(String... names) {
     List<String> directories = List.of(System.getenv("PATH").split(File.pathSeparator));
     return Stream.of(names)
-        .flatMap(
-            name ->
-                name.contains("/")
-                    ? Stream.of(Path.of(name))
-                    : directories.stream().map(directory -> Path.of(directory, name)))
+        .flatMap(name ->
+            name.contains("/")
+                ? Stream.of(Path.of(name))
+                : directories.stream().map(directory -> Path.of(directory, name)))
         .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file));
   }
 

@@ -81,11 +81,10 @@ public final class ToolCondition
     return AnnotationSupport.findRepeatableAnnotations(
             context.getElement(), EnabledIfSystemProperty.class)
         .stream()
-        .allMatch(
-            condition -> {
-              String value = System.getProperty(condition.named());
-              return value != null && value.matches(condition.matches());
-            });
+        .allMatch(condition -> {
+          String value = System.getProperty(condition.named());
+          return value != null && value.matches(condition.matches());
+        });
   }
 
   private static Optional<Tool> firstMissing(ExtensionContext context) {
@@ -119,11 +118,10 @@ public final class ToolCondition
   private static boolean containsTestsWithNeeds(ExtensionContext context) {
     return context
         .getTestMethod()
-        .map(
-            method ->
-                AnnotationSupport.isAnnotated(method, TestTemplate.class)
-                    && ParameterInfo.get(context) == null
-                    && mayNeedTools(method))
+        .map(method ->
+            AnnotationSupport.isAnnotated(method, TestTemplate.class)
+                && ParameterInfo.get(context) == null
+                && mayNeedTools(method))
         .orElseGet(() -> context.getTestClass().map(ToolCondition::mayNeedTools).orElse(true));
   }
 

@@ -86,17 +86,16 @@ class TlsTest {
         (SSLServerSocket) server.getServerSocketFactory().createServerSocket(0, 1, here)) {
       listening.setNeedClientAuth(true);
       CompletableFuture<String> seen =
-          CompletableFuture.supplyAsync(
-              () -> {
-                try (SSLSocket socket = (SSLSocket) listening.accept()) {
-                  socket.getOutputStream().write(socket.getInputStream().read());
-                  X509Certificate shown =
-                      (X509Certificate) socket.getSession().getPeerCertificates()[0];
-                  return shown.getSubjectX500Principal().getName();
-                } catch (IOException e) {
-                  return "refused: " + e.getMessage();
-                }
-              });
+          CompletableFuture.supplyAsync(() -> {
+            try (SSLSocket socket = (SSLSocket) listening.accept()) {
+              socket.getOutputStream().write(socket.getInputStream().read());
+              X509Certificate shown =
+                  (X509Certificate) socket.getSession().getPeerCertificates()[0];
+              return shown.getSubjectX500Principal().getName();
+            } catch (IOException e) {
+              return "refused: " + e.getMessage();
+            }
+          });
       try (Socket plain = new Socket(here, listening.getLocalPort());
           SSLSocket socket =
               (SSLSocket)

@@ -56,12 +56,11 @@ final class FeedDirectories {
     }
 
     Optional<Location> location() {
-      return path.map(
-          own ->
-              Location.newBuilder()
-                  .setPath(own.toString())
-                  .addAllRestrictions(parent.restrictions())
-                  .build());
+      return path.map(own ->
+          Location.newBuilder()
+              .setPath(own.toString())
+              .addAllRestrictions(parent.restrictions())
+              .build());
     }
 
     Access access(InodeBody body) {

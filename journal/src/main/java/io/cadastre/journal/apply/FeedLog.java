@@ -94,12 +94,11 @@ final class FeedLog {
 
   void drop(long id) {
     find(id)
-        .ifPresent(
-            feed -> {
-              trim(feed, feed.row.getLast());
-              batch.delete(Family.FEEDS, KeyLayout.id(id));
-              feeds = feeds.stream().filter(other -> other.id != id).toList();
-            });
+        .ifPresent(feed -> {
+          trim(feed, feed.row.getLast());
+          batch.delete(Family.FEEDS, KeyLayout.id(id));
+          feeds = feeds.stream().filter(other -> other.id != id).toList();
+        });
   }
 
   /** The leader plans a trim without a lock, so the feed or the change may be gone. */

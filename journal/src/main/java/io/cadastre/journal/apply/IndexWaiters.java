@@ -27,12 +27,11 @@ final class IndexWaiters {
     // Whoever gives up is not kept.
     waiter
         .told()
-        .whenComplete(
-            (unused, failure) -> {
-              if (failure != null) {
-                forget(waiter);
-              }
-            });
+        .whenComplete((unused, failure) -> {
+          if (failure != null) {
+            forget(waiter);
+          }
+        });
     return waiter.told();
   }
 

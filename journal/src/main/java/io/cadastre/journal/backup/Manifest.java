@@ -314,13 +314,12 @@ public record Manifest(
   private static List<ChunkList> chunkLists(Members members) {
     return members.list("chunkLists").stream()
         .map(Members::of)
-        .map(
-            list ->
-                new ChunkList(
-                    hash(list.text("id")),
-                    list.number("chunks"),
-                    list.number("bytes"),
-                    list.number("plainBytes")))
+        .map(list ->
+            new ChunkList(
+                hash(list.text("id")),
+                list.number("chunks"),
+                list.number("bytes"),
+                list.number("plainBytes")))
         .toList();
   }
 

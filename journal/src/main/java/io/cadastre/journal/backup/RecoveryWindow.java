@@ -47,11 +47,10 @@ public record RecoveryWindow(
     Manifest.Source source = backup.manifest().source();
     boolean within =
         windows.stream()
-            .anyMatch(
-                one ->
-                    one.groupId().equals(source.groupId())
-                        && one.fromIndex() <= source.stateIndex()
-                        && one.toIndex() >= source.stateIndex());
+            .anyMatch(one ->
+                one.groupId().equals(source.groupId())
+                    && one.fromIndex() <= source.stateIndex()
+                    && one.toIndex() >= source.stateIndex());
     LogRun run = LogRun.of(files, source.raftIndex());
     // A backup from before a repair of cluster time leads to every time after that repair.
     long fromMillis =

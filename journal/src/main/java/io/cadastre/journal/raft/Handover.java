@@ -49,12 +49,11 @@ final class Handover {
           .transferLeadershipAsync(
               new TransferLeadershipRequest(
                   clientId, selfId, groupId, callIds.incrementAndGet(), null, STEP_DOWN_MILLIS))
-          .whenComplete(
-              (reply, failure) -> {
-                if (failure != null) {
-                  LOG.warn("Cannot step down", failure);
-                }
-              });
+          .whenComplete((reply, failure) -> {
+            if (failure != null) {
+              LOG.warn("Cannot step down", failure);
+            }
+          });
     } catch (IOException e) {
       LOG.warn("Cannot step down", e);
     }
@@ -65,14 +64,13 @@ final class Handover {
     Membership.Member member =
         members
             .byName(name)
-            .orElseThrow(
-                () ->
-                    MetadataException.invalid(
-                        "node",
-                        "'"
-                            + name
-                            + "' is not a member of this cluster; expected one of "
-                            + members.voters().stream().map(Membership.Member::name).toList()));
+            .orElseThrow(() ->
+                MetadataException.invalid(
+                    "node",
+                    "'"
+                        + name
+                        + "' is not a member of this cluster; expected one of "
+                        + members.voters().stream().map(Membership.Member::name).toList()));
     if (!member.voter()) {
       throw MetadataException.invalid(
           "node", "'" + name + "' is a reader (a non-voting member) and cannot become the leader");

@@ -306,21 +306,20 @@ public final class JournalWriter implements AutoCloseable {
       LOG.error("Cannot append an entry to the Raft log", e);
       outcome = CompletableFuture.failedFuture(e);
     }
-    outcome.whenComplete(
-        (unused, failure) -> {
-          if (failure != null) {
-            metrics.failed();
-          }
-          if (failure instanceof Journal.SubmitException submit && submit.certainlyNotInLog()) {
-            batch.finish(submission -> submission.refused(notLeader()));
-          } else if (batch.finish(Submission::unknown) && !isClosed()) {
-            // Until this term ends, it is unknown whether the entry will be applied, and its locks
-            // stay held. (An applied batch has finished before this callback runs.)
-            journal.stepDown(
-                "the outcome of an append is unknown"
-                    + (failure == null ? "" : ": " + failure.getMessage()));
-          }
-        });
+    outcome.whenComplete((unused, failure) -> {
+      if (failure != null) {
+        metrics.failed();
+      }
+      if (failure instanceof Journal.SubmitException submit && submit.certainlyNotInLog()) {
+        batch.finish(submission -> submission.refused(notLeader()));
+      } else if (batch.finish(Submission::unknown) && !isClosed()) {
+        // Until this term ends, it is unknown whether the entry will be applied, and its locks
+        // stay held. (An applied batch has finished before this callback runs.)
+        journal.stepDown(
+            "the outcome of an append is unknown"
+                + (failure == null ? "" : ": " + failure.getMessage()));
+      }
+    });
   }
 
   private boolean isClosed() {

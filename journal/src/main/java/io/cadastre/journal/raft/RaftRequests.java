@@ -64,15 +64,14 @@ final class RaftRequests {
       reply = CompletableFuture.failedFuture(e);
     }
     CompletableFuture<Void> outcome = new CompletableFuture<>();
-    reply.whenComplete(
-        (answer, failure) -> {
-          Throwable cause = failure != null ? failure : answer.getException();
-          if (cause == null) {
-            outcome.complete(null);
-          } else {
-            outcome.completeExceptionally(submitFailure(cause));
-          }
-        });
+    reply.whenComplete((answer, failure) -> {
+      Throwable cause = failure != null ? failure : answer.getException();
+      if (cause == null) {
+        outcome.complete(null);
+      } else {
+        outcome.completeExceptionally(submitFailure(cause));
+      }
+    });
     return outcome;
   }
 

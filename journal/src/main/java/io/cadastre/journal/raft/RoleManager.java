@@ -44,17 +44,16 @@ final class RoleManager implements AutoCloseable {
       }
       leadingTerm = term;
     }
-    run(
-        () -> {
-          if (told) {
-            told = false;
-            listener.notLeading();
-          }
-          if (leadingTerm == term) {
-            told = true;
-            listener.leading(term);
-          }
-        });
+    run(() -> {
+      if (told) {
+        told = false;
+        listener.notLeading();
+      }
+      if (leadingTerm == term) {
+        told = true;
+        listener.leading(term);
+      }
+    });
   }
 
   /**
@@ -70,13 +69,12 @@ final class RoleManager implements AutoCloseable {
       }
       leadingTerm = 0;
     }
-    run(
-        () -> {
-          if (told && leadingTerm == 0) {
-            told = false;
-            listener.notLeading();
-          }
-        });
+    run(() -> {
+      if (told && leadingTerm == 0) {
+        told = false;
+        listener.notLeading();
+      }
+    });
   }
 
   /** Another node, or this one, was elected in this term. */
@@ -89,14 +87,13 @@ final class RoleManager implements AutoCloseable {
 
   private void run(Runnable event) {
     try {
-      thread.execute(
-          () -> {
-            try {
-              event.run();
-            } catch (Throwable e) {
-              fatal.halt("Cannot change the role of this master", e);
-            }
-          });
+      thread.execute(() -> {
+        try {
+          event.run();
+        } catch (Throwable e) {
+          fatal.halt("Cannot change the role of this master", e);
+        }
+      });
     } catch (RejectedExecutionException e) {
       // The manager is closing, so role changes no longer matter.
       leadingTerm = 0;

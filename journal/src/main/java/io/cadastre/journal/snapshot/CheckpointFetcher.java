@@ -219,12 +219,11 @@ public final class CheckpointFetcher {
         file -> download(lender, manifest, file));
     AtomicLong checked = new AtomicLong();
     try {
-      files.finish(
-          bytes ->
-              activity =
-                  "checking the files: "
-                      + 100 * checked.addAndGet(bytes) / Math.max(1, manifest.bytes())
-                      + " %");
+      files.finish(bytes ->
+          activity =
+              "checking the files: "
+                  + 100 * checked.addAndGet(bytes) / Math.max(1, manifest.bytes())
+                  + " %");
     } finally {
       activity = "";
     }

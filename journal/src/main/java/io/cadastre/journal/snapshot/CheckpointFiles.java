@@ -175,12 +175,11 @@ public final class CheckpointFiles {
       return;
     }
     Set<Long> sizes = new HashSet<>();
-    wanted.forEach(
-        (hash, bytes) -> {
-          if (!whole.contains(hash)) {
-            sizes.add(bytes);
-          }
-        });
+    wanted.forEach((hash, bytes) -> {
+      if (!whole.contains(hash)) {
+        sizes.add(bytes);
+      }
+    });
     try (Stream<Path> files = Files.list(directory)) {
       for (Path file : files.filter(path -> isRows(path)).toList()) {
         if (sizes.contains(Files.size(file))) {

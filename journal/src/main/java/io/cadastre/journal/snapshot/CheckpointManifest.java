@@ -83,12 +83,9 @@ public record CheckpointManifest(
         description.getFormatLevel(),
         description.getEpoch(),
         description.getFilesList().stream()
-            .map(
-                file ->
-                    new File(
-                        file.getName(),
-                        file.getBytes(),
-                        Sha256.hex(file.getSha256().toByteArray())))
+            .map(file ->
+                new File(
+                    file.getName(), file.getBytes(), Sha256.hex(file.getSha256().toByteArray())))
             .toList());
   }
 

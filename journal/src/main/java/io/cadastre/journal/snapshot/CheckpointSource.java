@@ -282,9 +282,8 @@ public final class CheckpointSource implements AutoCloseable {
         one.manifest.files().stream()
             .filter(known -> known.name().equals(name))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    MetadataException.invalid("file", "the checkpoint has no file '" + name + "'"));
+            .orElseThrow(() ->
+                MetadataException.invalid("file", "the checkpoint has no file '" + name + "'"));
     if (offset < 0 || offset > file.bytes() || length < 1 || length > MAX_PART_BYTES) {
       throw MetadataException.invalid(
           "offset", "expected 0 to " + file.bytes() + ", and a length up to " + MAX_PART_BYTES);

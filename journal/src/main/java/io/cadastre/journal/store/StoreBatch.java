@@ -243,14 +243,13 @@ public final class StoreBatch {
         form.deleteRange(id, range.getKey(), range.getValue());
       }
       rows.get(family)
-          .forEach(
-              (key, value) -> {
-                if (value == null) {
-                  form.delete(id, key);
-                } else {
-                  form.put(id, key, value);
-                }
-              });
+          .forEach((key, value) -> {
+            if (value == null) {
+              form.delete(id, key);
+            } else {
+              form.put(id, key, value);
+            }
+          });
     }
   }
 

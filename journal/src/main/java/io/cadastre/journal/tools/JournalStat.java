@@ -78,10 +78,8 @@ public record JournalStat(
           log.start(),
           end(log, state.appliedIndex()),
           log.segments().stream()
-              .map(
-                  s ->
-                      new SegmentFile(
-                          s.file().getFileName().toString(), s.start(), s.end(), s.bytes()))
+              .map(s ->
+                  new SegmentFile(s.file().getFileName().toString(), s.start(), s.end(), s.bytes()))
               .toList(),
           state.appliedTerm(),
           state.appliedIndex(),

@@ -89,10 +89,9 @@ final class RevokedTokens {
     backups.stream()
         .dropWhile(backup -> !backup.id().equals(plan.backup().id()))
         .filter(backup -> !group(backup).equals(String.valueOf(newGroup)) && !isReplayed(backup))
-        .filter(
-            backup ->
-                backup.clusterId().equals(plan.backup().clusterId())
-                    || newest.containsKey(group(backup)))
+        .filter(backup ->
+            backup.clusterId().equals(plan.backup().clusterId())
+                || newest.containsKey(group(backup)))
         .forEachOrdered(backup -> newest.put(group(backup), backup));
     return List.copyOf(newest.values());
   }

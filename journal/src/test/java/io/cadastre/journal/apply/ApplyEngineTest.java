@@ -178,10 +178,9 @@ class ApplyEngineTest {
             record(r -> r.setCheckState(CheckState.newBuilder().setCheckId(1)))),
         Arguments.of(
             "a format level from the future",
-            record(
-                r ->
-                    r.setSetFormatLevel(
-                        SetFormatLevel.newBuilder().setLevel(FormatVersion.LEVEL + 1)))),
+            record(r ->
+                r.setSetFormatLevel(
+                    SetFormatLevel.newBuilder().setLevel(FormatVersion.LEVEL + 1)))),
         Arguments.of("a kind from the future", JournalRecord.getDefaultInstance()));
   }
 
@@ -391,18 +390,17 @@ class ApplyEngineTest {
   @Test
   void listenersAreToldBeforeTheIndexIsPublishedAndCallersAfter() throws Exception {
     List<String> events = new ArrayList<>();
-    harness.engine.addListener(
-        (changes, stateIndex) -> {
-          try (AppliedView view = harness.engine.view()) {
-            events.add(
-                "listener "
-                    + stateIndex
-                    + ", readers at "
-                    + view.stateIndex()
-                    + ", edges "
-                    + changes.directoryEdges().size());
-          }
-        });
+    harness.engine.addListener((changes, stateIndex) -> {
+      try (AppliedView view = harness.engine.view()) {
+        events.add(
+            "listener "
+                + stateIndex
+                + ", readers at "
+                + view.stateIndex()
+                + ", edges "
+                + changes.directoryEdges().size());
+      }
+    });
     JournalEntry entry =
         journalEntry(
             1,
@@ -420,14 +418,13 @@ class ApplyEngineTest {
   @Test
   void aCheckIsTakenExactlyBehindItsEntryHoweverManyAreQueued() throws Exception {
     List<String> checks = new ArrayList<>();
-    harness.engine.onStateCheck(
-        view -> {
-          try (view) {
-            boolean before = view.get(Family.CHILDREN, KeyLayout.child(1, "before")) != null;
-            boolean after = view.get(Family.CHILDREN, KeyLayout.child(1, "after")) != null;
-            checks.add(view.stateIndex() + " " + before + " " + after);
-          }
-        });
+    harness.engine.onStateCheck(view -> {
+      try (view) {
+        boolean before = view.get(Family.CHILDREN, KeyLayout.child(1, "before")) != null;
+        boolean after = view.get(Family.CHILDREN, KeyLayout.child(1, "after")) != null;
+        checks.add(view.stateIndex() + " " + before + " " + after);
+      }
+    });
     LogEntry first = entry(operation(Records.create(1, "before", row(9, true), 1)));
     long at = index++;
     JournalEntry check =

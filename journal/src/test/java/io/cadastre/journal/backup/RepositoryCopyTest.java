@@ -105,12 +105,11 @@ class RepositoryCopyTest {
     for (int limit = 0; limit < whole.contents.size(); limit++) {
       InMemoryFiles to = new InMemoryFiles(1_000);
       AtomicInteger left = new AtomicInteger(limit);
-      to.beforeCreate(
-          file -> {
-            if (left.getAndDecrement() <= 0) {
-              throw new IllegalStateException("killed");
-            }
-          });
+      to.beforeCreate(file -> {
+        if (left.getAndDecrement() <= 0) {
+          throw new IllegalStateException("killed");
+        }
+      });
       assertThatThrownBy(() -> run(from, to, 0, false)).hasMessageContaining("killed");
       assertThat(ids(to)).isEmpty();
       left.set(whole.contents.size() - to.contents.size());

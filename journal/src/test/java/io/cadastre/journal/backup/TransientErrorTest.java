@@ -95,9 +95,8 @@ class TransientErrorTest {
             .groupId();
     // The group id is a digest of the epoch, so a second master must compute the same epoch.
     JournalRestore.Target second = new JournalRestore.Target(first.storage(), "m", group, true);
-    survivesEachFailure(
-        files ->
-            new JournalRestore(files, Progress.NONE).preview(test.first.id(), second).target());
+    survivesEachFailure(files ->
+        new JournalRestore(files, Progress.NONE).preview(test.first.id(), second).target());
   }
 
   @Test

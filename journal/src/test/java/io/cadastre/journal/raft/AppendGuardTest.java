@@ -191,13 +191,12 @@ class AppendGuardTest {
             .setLogData(ByteString.copyFrom(new byte[200]))
             .build();
     return LongStream.range(first, first + count)
-        .mapToObj(
-            index ->
-                LogEntryProto.newBuilder()
-                    .setTerm(term)
-                    .setIndex(index)
-                    .setStateMachineLogEntry(body)
-                    .build())
+        .mapToObj(index ->
+            LogEntryProto.newBuilder()
+                .setTerm(term)
+                .setIndex(index)
+                .setStateMachineLogEntry(body)
+                .build())
         .toList();
   }
 

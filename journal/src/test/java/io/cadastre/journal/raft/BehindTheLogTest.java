@@ -30,25 +30,24 @@ class BehindTheLogTest {
   static TestCluster cluster(Path directory) {
 
     return new TestCluster(directory, 3)
-        .with(
-            s ->
-                new RaftSettings(
-                    s.groupId(),
-                    s.nodeName(),
-                    s.storageDirectory(),
-                    s.members(),
-                    s.bindAddress(),
-                    s.electionTimeoutMin(),
-                    s.electionTimeoutMax(),
-                    16 << 10,
-                    0,
-                    32 << 10,
-                    s.snapshotEntries(),
-                    s.snapshotBytes(),
-                    Duration.ofHours(1),
-                    s.fsync(),
-                    s.lease(),
-                    s.commitCap()))
+        .with(s ->
+            new RaftSettings(
+                s.groupId(),
+                s.nodeName(),
+                s.storageDirectory(),
+                s.members(),
+                s.bindAddress(),
+                s.electionTimeoutMin(),
+                s.electionTimeoutMax(),
+                16 << 10,
+                0,
+                32 << 10,
+                s.snapshotEntries(),
+                s.snapshotBytes(),
+                Duration.ofHours(1),
+                s.fsync(),
+                s.lease(),
+                s.commitCap()))
         .startAll();
   }
 

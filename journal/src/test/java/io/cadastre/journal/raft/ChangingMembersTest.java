@@ -114,19 +114,17 @@ class ChangingMembersTest {
       assertThat(voters(cluster)).hasSize(3);
       // Who joined can be elected at once: it need not connect to the others first.
       await()
-          .until(
-              () ->
-                  cluster.nodes().stream()
-                      .allMatch(node -> node.journal.connectedVoters().size() == 2));
+          .until(() ->
+              cluster.nodes().stream()
+                  .allMatch(node -> node.journal.connectedVoters().size() == 2));
 
       String lost = cluster.followers().get(0).name();
       cluster.stop(lost);
       // A follower notices that too, so that it would follow the voter to a new address.
       await()
-          .until(
-              () ->
-                  cluster.nodes().stream()
-                      .allMatch(node -> node.journal.connectedVoters().size() == 1));
+          .until(() ->
+              cluster.nodes().stream()
+                  .allMatch(node -> node.journal.connectedVoters().size() == 1));
       cluster.writeMany("two-of-three", 10);
       change(
           cluster, voters(cluster).stream().filter(member -> !member.name().equals(lost)).toList());
@@ -164,13 +162,11 @@ class ChangingMembersTest {
       List<CompletableFuture<MetadataException>> changes =
           Stream.of("m2", "m3")
               .map(name -> cluster.place(name, name + ".00000000"))
-              .map(
-                  nobody ->
-                      CompletableFuture.supplyAsync(
-                          () ->
-                              catchThrowableOfType(
-                                  MetadataException.class, () -> add(cluster, nobody)),
-                          work -> new Thread(work).start()))
+              .map(nobody ->
+                  CompletableFuture.supplyAsync(
+                      () ->
+                          catchThrowableOfType(MetadataException.class, () -> add(cluster, nobody)),
+                      work -> new Thread(work).start()))
               .toList();
 
       assertThat(changes.stream().map(CompletableFuture::join))

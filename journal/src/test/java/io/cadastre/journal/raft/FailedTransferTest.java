@@ -52,14 +52,12 @@ class FailedTransferTest {
 
       // The first attempts may fail sooner, while the leader reconnects.
       await()
-          .untilAsserted(
-              () ->
-                  assertThatThrownBy(
-                          () -> cluster.leader().journal.transferLeadership(stopped, 200))
-                      .hasMessage(
-                          "The leadership transfer failed: "
-                              + stopped
-                              + " did not become the leader within 200 ms. Check with `cadastre quorum info` that it is running and has caught up"));
+          .untilAsserted(() ->
+              assertThatThrownBy(() -> cluster.leader().journal.transferLeadership(stopped, 200))
+                  .hasMessage(
+                      "The leadership transfer failed: "
+                          + stopped
+                          + " did not become the leader within 200 ms. Check with `cadastre quorum info` that it is running and has caught up"));
     }
   }
 

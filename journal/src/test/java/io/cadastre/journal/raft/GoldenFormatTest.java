@@ -694,11 +694,10 @@ class GoldenFormatTest {
   void storedAclsKeepTheirMeaning() throws Exception {
     copy("8");
     try (RocksInodeStore store = RocksInodeStore.open(storage.resolve("store"), SETTINGS)) {
-      ACLS.forEach(
-          (name, acl) -> {
-            byte[] row = store.get(Family.CHILDREN, KeyLayout.child(InodeRow.ROOT_ID, name));
-            assertThat(InodeAcls.of(InodeRow.body(row))).isEqualTo(acl);
-          });
+      ACLS.forEach((name, acl) -> {
+        byte[] row = store.get(Family.CHILDREN, KeyLayout.child(InodeRow.ROOT_ID, name));
+        assertThat(InodeAcls.of(InodeRow.body(row))).isEqualTo(acl);
+      });
     }
   }
 

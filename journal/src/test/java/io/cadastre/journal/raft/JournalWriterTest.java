@@ -149,11 +149,10 @@ class JournalWriterTest {
       try {
         cluster.writeMany("a", 3);
         await()
-            .untilAsserted(
-                () ->
-                    assertThat(leader.journal.followers())
-                        .extracting(FollowerProgress::index)
-                        .containsExactlyInAnyOrder(leader.applied(), slow.applied()));
+            .untilAsserted(() ->
+                assertThat(leader.journal.followers())
+                    .extracting(FollowerProgress::index)
+                    .containsExactlyInAnyOrder(leader.applied(), slow.applied()));
         assertThat(slow.applied()).isLessThan(leader.applied());
       } finally {
         hold.countDown();

@@ -58,11 +58,10 @@ final class LoneMember implements AutoCloseable {
     members = Membership.first(cluster.members()).all().stream().map(Membership::peer).toList();
     List<RaftPeer> peers =
         members.stream()
-            .map(
-                peer ->
-                    peer.getId().toString().equals("m2")
-                        ? RaftPeer.newBuilder(peer).setStartupRole(role).build()
-                        : peer)
+            .map(peer ->
+                peer.getId().toString().equals("m2")
+                    ? RaftPeer.newBuilder(peer).setStartupRole(role).build()
+                    : peer)
             .toList();
     int port = cluster.members().get(1).raftPort();
     votes = new VoteGuard(cluster.settings("m2"));

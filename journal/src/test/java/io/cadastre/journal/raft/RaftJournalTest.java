@@ -147,12 +147,11 @@ class RaftJournalTest {
       cluster.converge();
       TestNode leader = cluster.leader();
       await()
-          .until(
-              () -> {
-                cluster.writeMany("d" + System.nanoTime(), 1);
-                leader.journal.checkpoint();
-                return leader.journal.logStartIndex() > had + 1;
-              });
+          .until(() -> {
+            cluster.writeMany("d" + System.nanoTime(), 1);
+            leader.journal.checkpoint();
+            return leader.journal.logStartIndex() > had + 1;
+          });
       cluster.assertHealthy();
     }
   }
@@ -300,14 +299,13 @@ class RaftJournalTest {
       cluster.followers().stream().map(TestNode::name).toList().forEach(cluster::stop);
       long alone = System.nanoTime();
       await()
-          .until(
-              () -> {
-                boolean lapsed =
-                    System.nanoTime() - alone >= TestCluster.ELECTION_TIMEOUT_MIN.toNanos();
-                boolean serves = leader.journal.mayServe();
-                assertThat(lapsed && serves).as("serves when another could be elected").isFalse();
-                return !serves;
-              });
+          .until(() -> {
+            boolean lapsed =
+                System.nanoTime() - alone >= TestCluster.ELECTION_TIMEOUT_MIN.toNanos();
+            boolean serves = leader.journal.mayServe();
+            assertThat(lapsed && serves).as("serves when another could be elected").isFalse();
+            return !serves;
+          });
       TestCluster.Outcome outcome = new TestCluster.Outcome(cluster.create("nobody"));
       JournalWriter writer = leader.writer();
       if (writer != null) {

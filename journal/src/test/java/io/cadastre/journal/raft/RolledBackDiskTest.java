@@ -210,10 +210,9 @@ class RolledBackDiskTest {
     cluster.converge();
     long applied = cluster.node(old).applied();
     await()
-        .until(
-            () ->
-                positionsAt(member).all().stream()
-                    .anyMatch(at -> at.getRaftId().equals(old) && at.getIndex() >= applied));
+        .until(() ->
+            positionsAt(member).all().stream()
+                .anyMatch(at -> at.getRaftId().equals(old) && at.getIndex() >= applied));
   }
 
   private void awaitRolledBackAndNoLeader(TestNode... candidates) {

@@ -321,11 +321,10 @@ final class TestCluster implements AutoCloseable {
     await()
         .atMost(Waits.TIMEOUT)
         .pollDelay(Duration.ZERO)
-        .until(
-            () -> {
-              running.values().stream().filter(TestNode::leads).forEach(TestNode::announceCommit);
-              return running.values().stream().map(TestNode::applied).distinct().count() == 1;
-            });
+        .until(() -> {
+          running.values().stream().filter(TestNode::leads).forEach(TestNode::announceCommit);
+          return running.values().stream().map(TestNode::applied).distinct().count() == 1;
+        });
     List<StateHash> hashes = running.values().stream().map(TestNode::hash).distinct().toList();
     assertThat(hashes).as("state of all members").hasSize(1);
     return hashes.get(0);
@@ -340,11 +339,10 @@ final class TestCluster implements AutoCloseable {
         Stream.of(candidates).collect(Collectors.toMap(node -> node, TestNode::elections));
     // The first election that ends may have begun before.
     await()
-        .until(
-            () ->
-                hasLeader()
-                    || before.keySet().stream()
-                        .allMatch(node -> node.elections() >= before.get(node) + 2));
+        .until(() ->
+            hasLeader()
+                || before.keySet().stream()
+                    .allMatch(node -> node.elections() >= before.get(node) + 2));
     assertThat(hasLeader()).as("a member was elected").isFalse();
   }
 

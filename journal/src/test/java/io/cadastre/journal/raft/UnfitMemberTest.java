@@ -80,11 +80,10 @@ class UnfitMemberTest {
       // Only that term was renounced.
       await()
           .ignoreExceptions()
-          .until(
-              () -> {
-                cluster.leader().journal.transferLeadership(stuck.name(), 10_000);
-                return stuck.journal.mayServe();
-              });
+          .until(() -> {
+            cluster.leader().journal.transferLeadership(stuck.name(), 10_000);
+            return stuck.journal.mayServe();
+          });
       cluster.assertHealthy();
     }
   }

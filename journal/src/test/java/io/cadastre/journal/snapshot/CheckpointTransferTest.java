@@ -111,15 +111,14 @@ class CheckpointTransferTest {
   }
 
   private static CompletableFuture<CheckpointManifest> fetching(CheckpointFetcher fetcher) {
-    return CompletableFuture.supplyAsync(
-        () -> {
-          try {
-            return fetcher.fetch();
-          } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return null;
-          }
-        });
+    return CompletableFuture.supplyAsync(() -> {
+      try {
+        return fetcher.fetch();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return null;
+      }
+    });
   }
 
   @Test
@@ -146,11 +145,10 @@ class CheckpointTransferTest {
   void severalPartsAreInFlight() throws Exception {
     try (Lending lending = lending("m1", 11).apply(1_000)) {
       Rendezvous parts = new Rendezvous(CheckpointFetcher.PARALLEL_FILES);
-      lending.lender.onTheWire(
-          data -> {
-            parts.arrive();
-            return data;
-          });
+      lending.lender.onTheWire(data -> {
+        parts.arrive();
+        return data;
+      });
 
       fetcher(NEW, lending.lender).fetch();
 
@@ -243,15 +241,14 @@ class CheckpointTransferTest {
       AtomicInteger parts = new AtomicInteger();
       // Counted for each download thread, so that no part is damaged twice in a row.
       ThreadLocal<AtomicInteger> ownParts = ThreadLocal.withInitial(AtomicInteger::new);
-      lending.lender.onTheWire(
-          data -> {
-            byte[] sent = data.clone();
-            if (sent.length > 0 && ownParts.get().getAndIncrement() % 3 == 0) {
-              sent[sent.length / 2] ^= 1;
-            }
-            parts.incrementAndGet();
-            return sent;
-          });
+      lending.lender.onTheWire(data -> {
+        byte[] sent = data.clone();
+        if (sent.length > 0 && ownParts.get().getAndIncrement() % 3 == 0) {
+          sent[sent.length / 2] ^= 1;
+        }
+        parts.incrementAndGet();
+        return sent;
+      });
       fetcher(NEW, lending.lender).fetch();
       assertThat(parts.get()).isGreaterThan(3);
       assertThat(received()).isEqualTo(StateHash.of(lending.store));
@@ -264,14 +261,13 @@ class CheckpointTransferTest {
       lending.lender.breakAfter(8);
       CheckpointFetcher first = fetcher(NEW, lending.lender);
       Thread fetching =
-          new Thread(
-              () -> {
-                try {
-                  first.fetch();
-                } catch (InterruptedException e) {
-                  Thread.currentThread().interrupt();
-                }
-              });
+          new Thread(() -> {
+            try {
+              first.fetch();
+            } catch (InterruptedException e) {
+              Thread.currentThread().interrupt();
+            }
+          });
       fetching.start();
       await().until(() -> lending.lender.reads() == 8);
       // As when its process ends.
@@ -345,10 +341,9 @@ class CheckpointTransferTest {
       CheckpointFetcher fetcher = fetcher(NEW, lending.lender);
       CompletableFuture<CheckpointManifest> done = fetching(fetcher);
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(fetcher.progress().problem())
-                      .contains("Not enough disk space for the checkpoint", "2000 are free"));
+          .untilAsserted(() ->
+              assertThat(fetcher.progress().problem())
+                  .contains("Not enough disk space for the checkpoint", "2000 are free"));
       assertThat(lending.lender.reads()).isZero();
       free.set(Long.MAX_VALUE);
       done.join();

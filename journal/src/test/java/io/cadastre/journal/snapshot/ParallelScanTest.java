@@ -102,12 +102,11 @@ class ParallelScanTest {
   void aRangeThatCannotBeReadFailsTheHash() {
     AtomicInteger scans = new AtomicInteger();
     RowReader failing =
-        new Observed(
-            () -> {
-              if (scans.incrementAndGet() == 3) {
-                throw new StoreException("a damaged block");
-              }
-            });
+        new Observed(() -> {
+          if (scans.incrementAndGet() == 3) {
+            throw new StoreException("a damaged block");
+          }
+        });
 
     assertThatThrownBy(() -> StateHash.of(failing, 4, rows -> {})).hasMessage("a damaged block");
   }

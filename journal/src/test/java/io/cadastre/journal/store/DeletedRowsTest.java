@@ -71,11 +71,9 @@ class DeletedRowsTest {
         .pollInSameThread()
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(2))
-        .until(
-            () ->
-                Stream.of(
-                        "num-immutable-mem-table", "compaction-pending", "num-running-compactions")
-                    .allMatch(name -> store.property(Family.CHILDREN, "rocksdb." + name) == 0));
+        .until(() ->
+            Stream.of("num-immutable-mem-table", "compaction-pending", "num-running-compactions")
+                .allMatch(name -> store.property(Family.CHILDREN, "rocksdb." + name) == 0));
   }
 
   /** Returns the number of rows that the listing has stepped over. */

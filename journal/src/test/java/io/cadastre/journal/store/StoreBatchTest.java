@@ -80,11 +80,10 @@ class StoreBatchTest {
       batch.put(Family.STATE, key, value);
     }
     batch.commit();
-    model.forEach(
-        (key, value) -> {
-          assertThat(store.get(Family.CHILDREN, key)).isEqualTo(value);
-          assertThat(store.get(Family.STATE, key)).isEqualTo(value);
-        });
+    model.forEach((key, value) -> {
+      assertThat(store.get(Family.CHILDREN, key)).isEqualTo(value);
+      assertThat(store.get(Family.STATE, key)).isEqualTo(value);
+    });
   }
 
   @Test
@@ -223,10 +222,9 @@ class StoreBatchTest {
     try (view) {
       // Nobody gets a view any more: it has begun.
       await()
-          .untilAsserted(
-              () ->
-                  assertThatThrownBy(() -> new StoreView(store).close())
-                      .isInstanceOf(MetadataException.class));
+          .untilAsserted(() ->
+              assertThatThrownBy(() -> new StoreView(store).close())
+                  .isInstanceOf(MetadataException.class));
       for (int i = 0; i < 20_000; i++) {
         assertThat(view.get(Family.POLICIES, KeyLayout.policy("a"))).isEqualTo(KeyLayout.id(1));
       }

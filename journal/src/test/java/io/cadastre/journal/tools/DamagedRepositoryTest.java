@@ -135,14 +135,13 @@ class DamagedRepositoryTest {
 
   private static List<String> describe(Path tree) throws IOException {
     return files(tree).stream()
-        .map(
-            file -> {
-              try {
-                return file + " " + Arrays.hashCode(Files.readAllBytes(file));
-              } catch (IOException e) {
-                throw new java.io.UncheckedIOException(e);
-              }
-            })
+        .map(file -> {
+          try {
+            return file + " " + Arrays.hashCode(Files.readAllBytes(file));
+          } catch (IOException e) {
+            throw new java.io.UncheckedIOException(e);
+          }
+        })
         .filter(line -> !line.contains("master.lock"))
         .toList();
   }

@@ -159,11 +159,10 @@ class JournalToolsTest {
     VerifyReport report = JournalVerify.verify(storage);
     assertThat(report.ok()).as("%s", report).isFalse();
     assertThat(report.findings())
-        .anySatisfy(
-            finding -> {
-              assertThat(finding.what()).contains(what);
-              assertThat(finding.advice()).isNotEmpty();
-            });
+        .anySatisfy(finding -> {
+          assertThat(finding.what()).contains(what);
+          assertThat(finding.advice()).isNotEmpty();
+        });
   }
 
   @Test
@@ -284,36 +283,32 @@ class JournalToolsTest {
 
   @Test
   void findsADirectoryThatIsNotWhereItsRowSays() {
-    tamper(
-        (store, batch) -> {
-          byte[] key = KeyLayout.id(someDirectory(store));
-          DirectoryRow row = DirectoryRow.decode(store.get(Family.DIRECTORIES, key));
-          batch.put(
-              Family.DIRECTORIES,
-              key,
-              new DirectoryRow(0, 0, row.parentId(), new byte[] {'?'}).encode());
-        });
+    tamper((store, batch) -> {
+      byte[] key = KeyLayout.id(someDirectory(store));
+      DirectoryRow row = DirectoryRow.decode(store.get(Family.DIRECTORIES, key));
+      batch.put(
+          Family.DIRECTORIES,
+          key,
+          new DirectoryRow(0, 0, row.parentId(), new byte[] {'?'}).encode());
+    });
     assertFinds("not found under its recorded parent");
   }
 
   @Test
   void findsAWrongCountAndALostEntry() {
-    tamper(
-        (store, batch) -> {
-          long id = someDirectory(store);
-          try (RowCursor entries = store.children(id)) {
-            batch.delete(Family.CHILDREN, entries.key());
-          }
-        });
+    tamper((store, batch) -> {
+      long id = someDirectory(store);
+      try (RowCursor entries = store.children(id)) {
+        batch.delete(Family.CHILDREN, entries.key());
+      }
+    });
     assertFinds("has a child count of");
   }
 
   @Test
   void findsARowThatIsNone() {
-    tamper(
-        (store, batch) ->
-            batch.put(
-                Family.CHILDREN, KeyLayout.child(InodeRow.ROOT_ID, "broken"), new byte[] {9}));
+    tamper((store, batch) ->
+        batch.put(Family.CHILDREN, KeyLayout.child(InodeRow.ROOT_ID, "broken"), new byte[] {9}));
     assertFinds("unknown format");
   }
 
@@ -325,27 +320,24 @@ class JournalToolsTest {
 
   @Test
   void findsAStoreOfAnotherCluster() {
-    tamper(
-        (store, batch) ->
-            batch.put(Family.STATE, StateKeys.CLUSTER_ID, "elsewhere".getBytes(US_ASCII)));
+    tamper((store, batch) ->
+        batch.put(Family.STATE, StateKeys.CLUSTER_ID, "elsewhere".getBytes(US_ASCII)));
     assertFinds("another cluster");
   }
 
   @Test
   void findsAStoreThatIsAheadOfItsLogOrOfAnotherTerm() {
-    tamper(
-        (store, batch) ->
-            batch.put(
-                Family.STATE,
-                StateKeys.APPLIED,
-                ByteBuffer.allocate(16).putLong(1).putLong(100_000).array()));
+    tamper((store, batch) ->
+        batch.put(
+            Family.STATE,
+            StateKeys.APPLIED,
+            ByteBuffer.allocate(16).putLong(1).putLong(100_000).array()));
     assertFinds("the log ends at");
-    tamper(
-        (store, batch) ->
-            batch.put(
-                Family.STATE,
-                StateKeys.APPLIED,
-                ByteBuffer.allocate(16).putLong(9).putLong(100).array()));
+    tamper((store, batch) ->
+        batch.put(
+            Family.STATE,
+            StateKeys.APPLIED,
+            ByteBuffer.allocate(16).putLong(9).putLong(100).array()));
     assertFinds("the log has term 1 at that index");
   }
 

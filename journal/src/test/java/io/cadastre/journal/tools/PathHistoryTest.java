@@ -100,15 +100,14 @@ class PathHistoryTest {
 
   private static List<String> lines(Found found) {
     return found.events().stream()
-        .map(
-            event ->
-                String.join(
-                        " ",
-                        event.beforeIndex() + "-" + event.index(),
-                        event.change().kind().name(),
-                        event.change().otherPath(),
-                        event.user().isEmpty() ? event.cause().name() : event.user())
-                    .replace("  ", " "))
+        .map(event ->
+            String.join(
+                    " ",
+                    event.beforeIndex() + "-" + event.index(),
+                    event.change().kind().name(),
+                    event.change().otherPath(),
+                    event.user().isEmpty() ? event.cause().name() : event.user())
+                .replace("  ", " "))
         .toList();
   }
 

@@ -52,21 +52,18 @@ class RandomPathHistoryTest {
 
     assertThat(expected.values().stream().flatMap(List::stream))
         .anyMatch(line -> line.contains("RENAMED_HERE") && !line.endsWith("with "));
-    expected.forEach(
-        (path, events) ->
-            assertThat(history.read(path).events())
-                .as("%s, seed %d", path, seed)
-                // Policies and mounts are not in the model.
-                .filteredOn(
-                    event -> !event.change().details().toString().matches(".(policy|mount).*"))
-                .map(
-                    event ->
-                        line(
-                            event.index(),
-                            event.change().kind(),
-                            event.change().otherPath(),
-                            event.change().ancestor()))
-                .containsExactlyElementsOf(events));
+    expected.forEach((path, events) ->
+        assertThat(history.read(path).events())
+            .as("%s, seed %d", path, seed)
+            // Policies and mounts are not in the model.
+            .filteredOn(event -> !event.change().details().toString().matches(".(policy|mount).*"))
+            .map(event ->
+                line(
+                    event.index(),
+                    event.change().kind(),
+                    event.change().otherPath(),
+                    event.change().ancestor()))
+            .containsExactlyElementsOf(events));
   }
 
   private static String line(long index, Kind kind, String otherPath, String ancestor) {

@@ -48,11 +48,10 @@ class TotalsVerifyTest {
   }
 
   private List<String> findingsWithRoot(UnaryOperator<TotalsRow> damage) {
-    return findingsAfter(
-        (store, batch) -> {
-          TotalsRow totals = TotalsRow.decode(store.get(Family.TOTALS, ROOT));
-          batch.put(Family.TOTALS, ROOT, damage.apply(totals).encode());
-        });
+    return findingsAfter((store, batch) -> {
+      TotalsRow totals = TotalsRow.decode(store.get(Family.TOTALS, ROOT));
+      batch.put(Family.TOTALS, ROOT, damage.apply(totals).encode());
+    });
   }
 
   @Test
@@ -83,13 +82,12 @@ class TotalsVerifyTest {
   @Test
   void findsAnIncompleteFileUnderTheWrongKey() {
     List<String> findings =
-        findingsAfter(
-            (store, batch) -> {
-              try (RowCursor files = store.scan(Family.INCOMPLETE, new byte[0], null)) {
-                batch.delete(Family.INCOMPLETE, files.key());
-                batch.put(Family.INCOMPLETE, KeyLayout.after(files.key()), files.value());
-              }
-            });
+        findingsAfter((store, batch) -> {
+          try (RowCursor files = store.scan(Family.INCOMPLETE, new byte[0], null)) {
+            batch.delete(Family.INCOMPLETE, files.key());
+            batch.put(Family.INCOMPLETE, KeyLayout.after(files.key()), files.value());
+          }
+        });
     assertThat(findings).singleElement().asString().contains("is missing from the index");
   }
 

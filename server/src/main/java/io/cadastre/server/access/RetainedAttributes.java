@@ -67,32 +67,30 @@ public final class RetainedAttributes {
     }
     permissionsOf(view, file.path(), false)
         .map(InodeAccess::of)
-        .ifPresent(
-            retained -> {
-              if (file.parentExists()) {
-                Permissions.checkSticky(caller, file.path(), file.parent().access(), retained);
-              }
-              if (!Permissions.allows(caller, retained, Permissions.READ)) {
-                throw new MetadataException(
-                        ErrorCode.PERMISSION_DENIED,
-                        "Permission denied: another program has deleted this private file of "
-                            + retained.owner()
-                            + ", and may write it again. Use another name, or have the owner open"
-                            + " it with `cadastre fs chmod -R` on its directory")
-                    .with("path", file.path());
-              }
-            });
+        .ifPresent(retained -> {
+          if (file.parentExists()) {
+            Permissions.checkSticky(caller, file.path(), file.parent().access(), retained);
+          }
+          if (!Permissions.allows(caller, retained, Permissions.READ)) {
+            throw new MetadataException(
+                    ErrorCode.PERMISSION_DENIED,
+                    "Permission denied: another program has deleted this private file of "
+                        + retained.owner()
+                        + ", and may write it again. Use another name, or have the owner open"
+                        + " it with `cadastre fs chmod -R` on its directory")
+                .with("path", file.path());
+          }
+        });
   }
 
   /** Closes a new file to those who could not read the deleted file of its name. */
   public static InodeBody narrowed(AppliedView view, NamespacePath path, InodeBody file) {
     return permissionsOf(view, path, false)
-        .map(
-            old ->
-                file.toBuilder()
-                    .setMode(file.getMode() & old.getMode())
-                    .setGroup(old.getGroup())
-                    .build())
+        .map(old ->
+            file.toBuilder()
+                .setMode(file.getMode() & old.getMode())
+                .setGroup(old.getGroup())
+                .build())
         .orElse(file);
   }
 
@@ -100,14 +98,11 @@ public final class RetainedAttributes {
   public static boolean areBelow(AppliedView view, NamespacePath directory) {
     return view.hasRetained()
         && nameOf(view, directory, true)
-            .filter(
-                top ->
-                    RetainedRows.after(view, top, 1).stream()
-                        .map(RetainedRows.Row::name)
-                        .anyMatch(
-                            next ->
-                                next.mountId() == top.mountId()
-                                    && next.key().startsWith(top.key())))
+            .filter(top ->
+                RetainedRows.after(view, top, 1).stream()
+                    .map(RetainedRows.Row::name)
+                    .anyMatch(next ->
+                        next.mountId() == top.mountId() && next.key().startsWith(top.key())))
             .isPresent();
   }
 }

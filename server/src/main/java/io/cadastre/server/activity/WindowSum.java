@@ -51,9 +51,8 @@ final class WindowSum {
     heaviest(clients)
         .forEach(tally -> report.addClients(caller(tally, seconds).setHost(tally.last().host())));
     heaviest(operations)
-        .forEach(
-            tally ->
-                report.addOperations(tally.rates(seconds).setOperation(tally.last().operation())));
+        .forEach(tally ->
+            report.addOperations(tally.rates(seconds).setOperation(tally.last().operation())));
     heaviest(paths)
         .forEach(
             tally -> report.addPaths(tally.rates(seconds).setPath(tally.last().prefix(depth))));

@@ -97,12 +97,11 @@ public final class BackPressure {
     if (now - sampledNanos >= SAMPLE_NANOS) {
       sampledNanos = now;
       behind.clear();
-      sources.forEach(
-          (cause, source) -> {
-            if (source.getAsBoolean()) {
-              behind.add(cause);
-            }
-          });
+      sources.forEach((cause, source) -> {
+        if (source.getAsBoolean()) {
+          behind.add(cause);
+        }
+      });
     }
     return now;
   }

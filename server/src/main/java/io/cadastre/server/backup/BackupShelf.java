@@ -80,11 +80,10 @@ public final class BackupShelf {
   void check(long archivedIndex) {
     String before = check.backupId();
     try {
-      repositories.use(
-          files -> {
-            check.run(files, archivedIndex);
-            return true;
-          });
+      repositories.use(files -> {
+        check.run(files, archivedIndex);
+        return true;
+      });
       checkFailure = "";
     } catch (MetadataException e) {
       checkFailure = e.getMessage();
@@ -150,13 +149,12 @@ public final class BackupShelf {
     // One clock that is ahead must not expire backups.
     long nowMillis = Math.min(clock.getAsLong(), System.currentTimeMillis());
     Pruning old =
-        repositories.use(
-            files -> {
-              Repository repository = new Repository(files, groupId);
-              Pruning found = Pruning.of(repository, keep, nowMillis);
-              found.run(repository);
-              return found;
-            });
+        repositories.use(files -> {
+          Repository repository = new Repository(files, groupId);
+          Pruning found = Pruning.of(repository, keep, nowMillis);
+          found.run(repository);
+          return found;
+        });
     if (!old.isEmpty()) {
       LOG.info("Deleted {} old backups, {} bytes", old.backups().size(), old.bytes());
     }

@@ -144,11 +144,10 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
     try {
       if (!isSuspended()) {
         repositories
-            .use(
-                files -> {
-                  claim.require(files);
-                  return archive(files).resumePoint(journal.logStartIndex());
-                })
+            .use(files -> {
+              claim.require(files);
+              return archive(files).resumePoint(journal.logStartIndex());
+            })
             .ifPresent(run -> journal.archived(run.end()));
       }
     } catch (RuntimeException e) {
@@ -239,22 +238,21 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
   /** Resumes at the end of the archive. */
   private void begin(Leadership leadership) {
     archivedIndex = -1;
-    repositories.use(
-        files -> {
-          Optional<LogFile> newest = archive(files).newest();
-          if (newest.isPresent()) {
-            requireSameHistory(files, newest.get().last(), leadership);
-          }
-          Optional<LogRun> resumed = archive(files).resumePoint(journal.logStartIndex());
-          next = resumed.map(LogRun::end).orElse(-1L) + 1;
-          lastMillis = resumed.map(LogRun::millis).orElse(0L);
-          steady = false;
-          archivedIndex = next - 1;
-          if (newest.isPresent()) {
-            journal.archived(next - 1);
-          }
-          return next;
-        });
+    repositories.use(files -> {
+      Optional<LogFile> newest = archive(files).newest();
+      if (newest.isPresent()) {
+        requireSameHistory(files, newest.get().last(), leadership);
+      }
+      Optional<LogRun> resumed = archive(files).resumePoint(journal.logStartIndex());
+      next = resumed.map(LogRun::end).orElse(-1L) + 1;
+      lastMillis = resumed.map(LogRun::millis).orElse(0L);
+      steady = false;
+      archivedIndex = next - 1;
+      if (newest.isPresent()) {
+        journal.archived(next - 1);
+      }
+      return next;
+    });
   }
 
   /**

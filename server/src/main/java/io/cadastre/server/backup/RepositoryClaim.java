@@ -74,13 +74,12 @@ public final class RepositoryClaim {
   String identify(Leadership leadership) {
     Optional<String> known = remembered();
     String id =
-        repositories.use(
-            files ->
-                known.isEmpty()
-                    ? RepositoryIdentity.ensure(files, clusterId).id()
-                    : require(
-                        files,
-                        it -> known.get().equals(it.id()) || known.get().equals(it.predecessor())));
+        repositories.use(files ->
+            known.isEmpty()
+                ? RepositoryIdentity.ensure(files, clusterId).id()
+                : require(
+                    files,
+                    it -> known.get().equals(it.id()) || known.get().equals(it.predecessor())));
     if (!known.equals(Optional.of(id))) {
       try {
         leadership.appendBlocking(List.of(RepositoryRows.put(uri(), id))).join();

@@ -23,11 +23,10 @@ public record ClientReports(LocalCounts counts, Supplier<AppliedView> views) {
           .map(MountResolution::mount)
           .filter(MountPoint::isBucket)
           .map(counts::of)
-          .ifPresent(
-              mount -> {
-                mount.saved(Math.max(0, saved));
-                mount.sent(RequestCause.OPEN, Math.max(0, -saved));
-              });
+          .ifPresent(mount -> {
+            mount.saved(Math.max(0, saved));
+            mount.sent(RequestCause.OPEN, Math.max(0, -saved));
+          });
     }
   }
 }

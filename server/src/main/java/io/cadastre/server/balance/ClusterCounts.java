@@ -49,14 +49,13 @@ public final class ClusterCounts {
           running
               .handle((result, failure) -> queued)
               .thenCompose(this::begin)
-              .whenComplete(
-                  (sum, failure) -> {
-                    if (failure == null) {
-                      queued.complete(sum);
-                    } else {
-                      queued.completeExceptionally(failure);
-                    }
-                  });
+              .whenComplete((sum, failure) -> {
+                if (failure == null) {
+                  queued.complete(sum);
+                } else {
+                  queued.completeExceptionally(failure);
+                }
+              });
     }
     return shared.copy();
   }
@@ -71,11 +70,10 @@ public final class ClusterCounts {
     Map<String, CompletableFuture<MemberCounts>> others = new TreeMap<>();
     members.get().stream()
         .filter(name -> !name.equals(local.getNode()))
-        .forEach(
-            name ->
-                others.put(
-                    name,
-                    peers.apply(name).exceptionally(failure -> MemberCounts.getDefaultInstance())));
+        .forEach(name ->
+            others.put(
+                name,
+                peers.apply(name).exceptionally(failure -> MemberCounts.getDefaultInstance())));
     return CompletableFuture.allOf(others.values().toArray(CompletableFuture[]::new))
         .thenApply(unused -> sum(local, others));
   }
@@ -83,16 +81,15 @@ public final class ClusterCounts {
   private Balances sum(MemberCounts local, Map<String, CompletableFuture<MemberCounts>> others) {
     List<MemberCounts> parts = new ArrayList<>(List.of(local));
     List<String> missing = new ArrayList<>();
-    others.forEach(
-        (name, response) -> {
-          // Another master may have taken over the member's address.
-          MemberCounts part = response.join();
-          if (part.getNode().equals(name) && part.getGroupId().equals(local.getGroupId())) {
-            parts.add(part);
-          } else {
-            missing.add(name);
-          }
-        });
+    others.forEach((name, response) -> {
+      // Another master may have taken over the member's address.
+      MemberCounts part = response.join();
+      if (part.getNode().equals(name) && part.getGroupId().equals(local.getGroupId())) {
+        parts.add(part);
+      } else {
+        missing.add(name);
+      }
+    });
     return new Balances(parts, missing, own.window(), own.nowMillis());
   }
 }

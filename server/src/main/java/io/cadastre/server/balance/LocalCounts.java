@@ -137,14 +137,13 @@ public final class LocalCounts {
             .setStartedMillis(startedMillis)
             .addAllGateways(gateways.asMap().values());
     Map<Long, Duration> waited = lags;
-    mounts.forEach(
-        (id, counts) -> {
-          MemberCounts.Mount.Builder mount = counts.report(periodMillis);
-          if (waited.containsKey(id)) {
-            mount.setLagMillis(waited.get(id).toMillis());
-          }
-          report.addMounts(mount);
-        });
+    mounts.forEach((id, counts) -> {
+      MemberCounts.Mount.Builder mount = counts.report(periodMillis);
+      if (waited.containsKey(id)) {
+        mount.setLagMillis(waited.get(id).toMillis());
+      }
+      report.addMounts(mount);
+    });
     return report.build();
   }
 }

@@ -140,21 +140,19 @@ public final class MountCounts {
             .setListings(listings.inPeriod(ends))
             .setLookups(lookups.inPeriod(ends))
             .setSaved(saved.inPeriod(ends));
-    sent.forEach(
-        (cause, count) -> {
-          long number = count.inPeriod(ends);
-          if (number > 0) {
-            requests.putSent(cause.label(), number);
-          }
-        });
+    sent.forEach((cause, count) -> {
+      long number = count.inPeriod(ends);
+      if (number > 0) {
+        requests.putSent(cause.label(), number);
+      }
+    });
     return Optional.of(requests.build())
         .filter(counted -> counted.getSerializedSize() > 0)
-        .map(
-            counted ->
-                MemberCounts.Period.newBuilder()
-                    .setStartMillis(startMillis)
-                    .setRequests(counted)
-                    .build());
+        .map(counted ->
+            MemberCounts.Period.newBuilder()
+                .setStartMillis(startMillis)
+                .setRequests(counted)
+                .build());
   }
 
   /** Removes the series of a mount point, including its gauges. */

@@ -56,9 +56,8 @@ public final class WasteWatch implements LeaderTask {
     Balances all = collect();
     warnings =
         mounts.stream()
-            .map(
-                mount ->
-                    all.of(mount.mountId(), mount.path(), mount.isBucket(), false).getWarning())
+            .map(mount ->
+                all.of(mount.mountId(), mount.path(), mount.isBucket(), false).getWarning())
             .filter(text -> !text.isEmpty())
             .limit(MAX_WARNINGS)
             .toList();

@@ -115,19 +115,17 @@ record BackupParts(
   private static void follow(JournalMember journal, MemberBackup backup, StateCheckService checks) {
     journal
         .engine()
-        .onStateCheck(
-            view -> {
-              backup.checked(view);
-              checks.hash(view, journal.store()::rows);
-            });
+        .onStateCheck(view -> {
+          backup.checked(view);
+          checks.hash(view, journal.store()::rows);
+        });
     journal
         .engine()
-        .addListener(
-            (changes, stateIndex) -> {
-              if (changes.verdict() != null) {
-                backup.judged(changes.verdict());
-              }
-            });
+        .addListener((changes, stateIndex) -> {
+          if (changes.verdict() != null) {
+            backup.judged(changes.verdict());
+          }
+        });
   }
 
   /** What an operator should know. */

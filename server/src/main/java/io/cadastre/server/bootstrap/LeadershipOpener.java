@@ -215,10 +215,9 @@ final class LeadershipOpener {
     return leadership
         .locks()
         .tryAcquire(OpenIntents.locks(intent))
-        .orElseThrow(
-            () ->
-                new MetadataException(ErrorCode.CORRUPT, "Two open intents are for the same path")
-                    .with("paths", intent.getPathsList()));
+        .orElseThrow(() ->
+            new MetadataException(ErrorCode.CORRUPT, "Two open intents are for the same path")
+                .with("paths", intent.getPathsList()));
   }
 
   private void initialise(Leadership leadership) {

@@ -33,13 +33,12 @@ final class MasterLifecycle implements AutoCloseable {
 
   private MasterServer open() {
     MasterServer master = opener.get();
-    master.onAgain(
-        reason -> {
-          Thread next = Threads.vital("next-life", () -> next(master, reason), fatal::halt);
-          // Otherwise all threads of the new master would be daemons, and the process would exit.
-          next.setDaemon(false);
-          next.start();
-        });
+    master.onAgain(reason -> {
+      Thread next = Threads.vital("next-life", () -> next(master, reason), fatal::halt);
+      // Otherwise all threads of the new master would be daemons, and the process would exit.
+      next.setDaemon(false);
+      next.start();
+    });
     return master;
   }
 

@@ -407,9 +407,8 @@ public final class MasterServer implements AutoCloseable {
     balances.own().follow(mounts);
     mounts
         .all()
-        .forEach(
-            mount ->
-                mountStates.publish(metrics, journal::view, migration::isPending, mount.path()));
+        .forEach(mount ->
+            mountStates.publish(metrics, journal::view, migration::isPending, mount.path()));
   }
 
   private static MasterExecutors executors(Configuration configuration, String name) {
@@ -473,28 +472,26 @@ public final class MasterServer implements AutoCloseable {
   private static ClusterMember self(String name, ClusterMembers members) {
     return members
         .byName(name)
-        .orElseThrow(
-            () ->
-                MetadataException.invalid(
-                    "cadastre.master.name",
-                    "'" + name + "' is not in cadastre.cluster.members " + members.names()));
+        .orElseThrow(() ->
+            MetadataException.invalid(
+                "cadastre.master.name",
+                "'" + name + "' is not in cadastre.cluster.members " + members.names()));
   }
 
   private void haltIfDifferent(String name, FatalHandler fatal) {
     journal
         .engine()
-        .addListener(
-            (changes, stateIndex) -> {
-              if (changes.verdict() != null
-                  && changes.verdict().getDifferentNodesList().contains(name)) {
-                fatal.halt(
-                    "This master's state differs from that of the majority (state index "
-                        + changes.verdict().getIndex()
-                        + "). Keep its storage for analysis, and rebuild the master; see \"Lost"
-                        + " disk\" in docs/operating/recovery.md",
-                    null);
-              }
-            });
+        .addListener((changes, stateIndex) -> {
+          if (changes.verdict() != null
+              && changes.verdict().getDifferentNodesList().contains(name)) {
+            fatal.halt(
+                "This master's state differs from that of the majority (state index "
+                    + changes.verdict().getIndex()
+                    + "). Keep its storage for analysis, and rebuild the master; see \"Lost"
+                    + " disk\" in docs/operating/recovery.md",
+                null);
+          }
+        });
   }
 
   private TokenTable tokens() {

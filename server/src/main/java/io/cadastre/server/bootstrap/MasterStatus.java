@@ -319,17 +319,16 @@ final class MasterStatus implements NodeStatus, HealthSource {
       add(report, "stores", "changes in progress", leadership.intents().open());
       leadership.intents().unsettled().stream()
           .limit(MAX_INTENTS)
-          .forEach(
-              unsettled ->
-                  add(
-                      report,
-                      "stores",
-                      "unsettled change",
-                      unsettled.intent().getKind()
-                          + " "
-                          + unsettled.intent().getPathsList()
-                          + ": "
-                          + unsettled.reason()));
+          .forEach(unsettled ->
+              add(
+                  report,
+                  "stores",
+                  "unsettled change",
+                  unsettled.intent().getKind()
+                      + " "
+                      + unsettled.intent().getPathsList()
+                      + ": "
+                      + unsettled.reason()));
       add(report, "calls", "mutations in progress", leadership.inProgress());
     }
     backups.shelf().facts().forEach((name, value) -> add(report, "backups", name, value));
@@ -352,16 +351,15 @@ final class MasterStatus implements NodeStatus, HealthSource {
     List<JournalMember.MemberInfo> infos = new ArrayList<>(journal.members());
     infos.stream()
         .min(java.util.Comparator.comparingLong(JournalMember.MemberInfo::commitIndex))
-        .ifPresent(
-            slowest ->
-                add(
-                    report,
-                    "journal",
-                    "log held by",
-                    slowest.member().name()
-                        + (slowest.commitIndex() < 0
-                            ? " (never contacted)"
-                            : " (at index " + slowest.commitIndex() + ")")));
+        .ifPresent(slowest ->
+            add(
+                report,
+                "journal",
+                "log held by",
+                slowest.member().name()
+                    + (slowest.commitIndex() < 0
+                        ? " (never contacted)"
+                        : " (at index " + slowest.commitIndex() + ")")));
   }
 
   private static void add(Report.Builder report, String section, String key, Object value) {

@@ -52,10 +52,9 @@ record StorageParts(StorageDirectory directory, NodeIdentity identity, RocksInod
     RocksInodeStore store =
         opened.add(RocksInodeStore.open(directory.store(), StoreSettings.of(configuration)));
     opened.add(store::sync);
-    store.onFailure(
-        failure ->
-            fatal.halt(
-                "The inode store has failed. Check the disk, then restart this master", failure));
+    store.onFailure(failure ->
+        fatal.halt(
+            "The inode store has failed. Check the disk, then restart this master", failure));
     return new StorageParts(directory, identity, store);
   }
 

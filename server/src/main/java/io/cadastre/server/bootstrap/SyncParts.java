@@ -139,12 +139,11 @@ record SyncParts(
   void follow(Journal journal) {
     journal
         .engine()
-        .addListener(
-            (changes, stateIndex) -> {
-              if (changes.areTasksChanged()) {
-                tasks.changed(stateIndex);
-                trees.changed(stateIndex);
-              }
-            });
+        .addListener((changes, stateIndex) -> {
+          if (changes.areTasksChanged()) {
+            tasks.changed(stateIndex);
+            trees.changed(stateIndex);
+          }
+        });
   }
 }

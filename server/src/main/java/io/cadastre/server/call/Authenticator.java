@@ -161,10 +161,9 @@ public final class Authenticator {
         tokens
             .get()
             .find(shown)
-            .orElseThrow(
-                () ->
-                    refused("Token " + shown.id() + " is unknown or was revoked")
-                        .with(ErrorInfos.UNKNOWN_TOKEN, shown.id()));
+            .orElseThrow(() ->
+                refused("Token " + shown.id() + " is unknown or was revoked")
+                    .with(ErrorInfos.UNKNOWN_TOKEN, shown.id()));
     accept(token);
     return token;
   }

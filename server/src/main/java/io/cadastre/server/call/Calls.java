@@ -224,15 +224,14 @@ public final class Calls {
             scans,
             permit ->
                 open(request, caller, arrival)
-                    .whenComplete(
-                        (listing, failure) -> {
-                          permit.close();
-                          if (failure != null) {
-                            opened.completeExceptionally(failure);
-                          } else if (!opened.complete(listing)) {
-                            listing.close();
-                          }
-                        }),
+                    .whenComplete((listing, failure) -> {
+                      permit.close();
+                      if (failure != null) {
+                        opened.completeExceptionally(failure);
+                      } else if (!opened.complete(listing)) {
+                        listing.close();
+                      }
+                    }),
             opened::completeExceptionally));
     return opened;
   }

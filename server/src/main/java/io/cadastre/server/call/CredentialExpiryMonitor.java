@@ -68,21 +68,19 @@ public final class CredentialExpiryMonitor {
 
   private Optional<String> rejection() {
     return tls.flatMap(ReloadingTls::rejection)
-        .map(
-            reason ->
-                "This master still uses its previous certificate and would not start with the"
-                    + " current files: "
-                    + reason);
+        .map(reason ->
+            "This master still uses its previous certificate and would not start with the"
+                + " current files: "
+                + reason);
   }
 
   private Optional<String> expiry() {
     return left()
         .filter(left -> left.compareTo(EARLY) < 0)
-        .map(
-            left ->
-                (left.isNegative()
-                        ? "This master's certificate has expired"
-                        : "This master's certificate expires in " + left.toDays() + " days")
-                    + ". Run `cadastre security renew`");
+        .map(left ->
+            (left.isNegative()
+                    ? "This master's certificate has expired"
+                    : "This master's certificate expires in " + left.toDays() + " days")
+                + ". Run `cadastre security renew`");
   }
 }

@@ -116,25 +116,22 @@ public final class GroupMapping implements AutoCloseable {
     List<HealthWarning> warnings = new ArrayList<>();
     if (file != null) {
       file.rejection()
-          .map(
-              reason ->
-                  "This master still uses its previous groups, and would not start with the current file: "
-                      + reason)
+          .map(reason ->
+              "This master still uses its previous groups, and would not start with the current file: "
+                  + reason)
           .map(WarningCode.GROUP_FILE_REJECTED::warning)
           .ifPresent(warnings::add);
       file.ambiguity()
-          .map(
-              lines ->
-                  "This master ignores ambiguous lines, and would not start with them: " + lines)
+          .map(lines ->
+              "This master ignores ambiguous lines, and would not start with them: " + lines)
           .map(WarningCode.GROUP_FILE_AMBIGUOUS::warning)
           .ifPresent(warnings::add);
     }
     if (host != null) {
       host.failure()
-          .map(
-              reason ->
-                  "This master cannot look up groups, and refuses users whose groups it has not cached: "
-                      + reason)
+          .map(reason ->
+              "This master cannot look up groups, and refuses users whose groups it has not cached: "
+                  + reason)
           .map(WarningCode.GROUP_LOOKUP_FAILING::warning)
           .ifPresent(warnings::add);
     }

@@ -62,14 +62,13 @@ final class HostGroups {
    */
   List<String> groupsOf(String user) {
     return cached(user)
-        .orElseThrow(
-            () ->
-                new MetadataException(
-                    ErrorCode.BUSY,
-                    "The master does not know the groups of '"
-                        + user
-                        + "' yet"
-                        + failure().map(reason -> ": " + reason).orElse("")));
+        .orElseThrow(() ->
+            new MetadataException(
+                ErrorCode.BUSY,
+                "The master does not know the groups of '"
+                    + user
+                    + "' yet"
+                    + failure().map(reason -> ": " + reason).orElse("")));
   }
 
   /** The lookup that a call of this user must wait for, if there is one. */
@@ -106,14 +105,13 @@ final class HostGroups {
           done.complete(null);
         };
     try {
-      lookups.execute(
-          () -> {
-            try {
-              load(user);
-            } finally {
-              finish.run();
-            }
-          });
+      lookups.execute(() -> {
+        try {
+          load(user);
+        } finally {
+          finish.run();
+        }
+      });
     } catch (RejectedExecutionException e) {
       // The queue is full. The user's next call tries again.
       finish.run();

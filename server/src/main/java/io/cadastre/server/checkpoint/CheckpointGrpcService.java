@@ -156,23 +156,22 @@ public final class CheckpointGrpcService extends CheckpointServiceGrpc.Checkpoin
   private static <T> void answer(
       ThreadPoolExecutor pool, StreamObserver<T> observer, Callable<T> work) {
     try {
-      pool.execute(
-          () -> {
-            T result;
-            try {
-              result = work.call();
-            } catch (MetadataException e) {
-              observer.onError(StatusMapper.toStatus(e));
-              return;
-            } catch (Exception e) {
-              observer.onError(
-                  StatusMapper.toStatus(
-                      new MetadataException(ErrorCode.UNAVAILABLE, String.valueOf(e), e)));
-              return;
-            }
-            observer.onNext(result);
-            observer.onCompleted();
-          });
+      pool.execute(() -> {
+        T result;
+        try {
+          result = work.call();
+        } catch (MetadataException e) {
+          observer.onError(StatusMapper.toStatus(e));
+          return;
+        } catch (Exception e) {
+          observer.onError(
+              StatusMapper.toStatus(
+                  new MetadataException(ErrorCode.UNAVAILABLE, String.valueOf(e), e)));
+          return;
+        }
+        observer.onNext(result);
+        observer.onCompleted();
+      });
     } catch (RejectedExecutionException e) {
       observer.onError(
           StatusMapper.toStatus(

@@ -83,12 +83,11 @@ public final class ChangeSource {
       asking++;
     }
     return answer(request)
-        .whenComplete(
-            (batch, failure) -> {
-              synchronized (this) {
-                asking--;
-              }
-            });
+        .whenComplete((batch, failure) -> {
+          synchronized (this) {
+            asking--;
+          }
+        });
   }
 
   private CompletableFuture<ChangeBatch> answer(FollowRequest request) {

@@ -126,25 +126,24 @@ public final class ClusterCommands {
     return state
         .await(request.getStateIndex())
         .orTimeout(patience, TimeUnit.MILLISECONDS)
-        .handle(
-            (unused, failure) -> {
-              if (failure != null && !(failure instanceof TimeoutException)) {
-                throw MetadataExceptions.unwrap(failure);
-              }
-              if (failure != null) {
-                // The caller's time is up, so nobody asks again.
-                throw new MetadataException(
-                    ErrorCode.DEADLINE_EXCEEDED,
-                    "The changes of "
-                        + peer.getName()
-                        + " have been received up to index "
-                        + state.knownIndex()
-                        + ", but not yet up to "
-                        + request.getStateIndex()
-                        + (state.trouble().isEmpty() ? "" : ": " + state.trouble()));
-              }
-              return AwaitResult.getDefaultInstance();
-            });
+        .handle((unused, failure) -> {
+          if (failure != null && !(failure instanceof TimeoutException)) {
+            throw MetadataExceptions.unwrap(failure);
+          }
+          if (failure != null) {
+            // The caller's time is up, so nobody asks again.
+            throw new MetadataException(
+                ErrorCode.DEADLINE_EXCEEDED,
+                "The changes of "
+                    + peer.getName()
+                    + " have been received up to index "
+                    + state.knownIndex()
+                    + ", but not yet up to "
+                    + request.getStateIndex()
+                    + (state.trouble().isEmpty() ? "" : ": " + state.trouble()));
+          }
+          return AwaitResult.getDefaultInstance();
+        });
   }
 
   /** A subscription starts shortly after an election or a mount, so the caller retries. */
@@ -275,10 +274,9 @@ public final class ClusterCommands {
   private static PutPeer requireJoined(ClusterRegistry registry) {
     return registry
         .own()
-        .orElseThrow(
-            () ->
-                MetadataException.invalid(
-                    "cluster", "has not joined cross-cluster sync, so it cannot leave"));
+        .orElseThrow(() ->
+            MetadataException.invalid(
+                "cluster", "has not joined cross-cluster sync, so it cannot leave"));
   }
 
   private String forget(Leadership leadership, String name, boolean idempotent)
@@ -322,11 +320,10 @@ public final class ClusterCommands {
     Set<String> mounts = new TreeSet<>();
     try (AppliedView view = leadership.view()) {
       Places.invalidations(view, theirs)
-          .forEach(
-              (mount, records) -> {
-                invalidations.addAll(records);
-                mounts.add(mount.path().toString());
-              });
+          .forEach((mount, records) -> {
+            invalidations.addAll(records);
+            mounts.add(mount.path().toString());
+          });
     }
     if (mounts.isEmpty()) {
       throw MetadataException.invalid(
@@ -368,14 +365,13 @@ public final class ClusterCommands {
                 .anyMatch(place -> Places.isShared(place, ClusterRegistry.places(peer.getEntry())));
         report.addClusters(standing(leadership, peer, shared));
       }
-      mounted.forEach(
-          (mount, place) ->
-              report.addMounts(
-                  SharedMount.newBuilder()
-                      .setPath(mount.path().toString())
-                      .setPlace(Places.toProto(place))
-                      .addAllClusters(Following.sharing(registry, place))
-                      .addAllHints(Lookalikes.of(registry, place))));
+      mounted.forEach((mount, place) ->
+          report.addMounts(
+              SharedMount.newBuilder()
+                  .setPath(mount.path().toString())
+                  .setPlace(Places.toProto(place))
+                  .addAllClusters(Following.sharing(registry, place))
+                  .addAllHints(Lookalikes.of(registry, place))));
       return report.build();
     }
   }

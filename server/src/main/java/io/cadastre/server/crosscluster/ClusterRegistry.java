@@ -93,16 +93,15 @@ record ClusterRegistry(String ownId, List<Peer> peers) {
         .map(Peer::getEntry)
         .filter(entry -> isNamed(entry, nameOrId))
         .findFirst()
-        .orElseThrow(
-            () ->
-                MetadataException.invalid(
-                    "cluster",
-                    "'"
-                        + nameOrId
-                        + "' is not a known cluster; "
-                        + NearestName.of(nameOrId, names)
-                            .map(near -> "did you mean " + near + "?")
-                            .orElse("known clusters: " + (names.isEmpty() ? "none" : names))));
+        .orElseThrow(() ->
+            MetadataException.invalid(
+                "cluster",
+                "'"
+                    + nameOrId
+                    + "' is not a known cluster; "
+                    + NearestName.of(nameOrId, names)
+                        .map(near -> "did you mean " + near + "?")
+                        .orElse("known clusters: " + (names.isEmpty() ? "none" : names))));
   }
 
   /**
@@ -121,10 +120,9 @@ record ClusterRegistry(String ownId, List<Peer> peers) {
       if (entry.getClusterId().equals(ownId)) {
         known
             .filter(own -> own.getVersion() / EPOCH_VERSIONS == entry.getVersion() / EPOCH_VERSIONS)
-            .ifPresent(
-                own ->
-                    records.add(
-                        Records.of(own.toBuilder().setVersion(entry.getVersion() + 1).build())));
+            .ifPresent(own ->
+                records.add(
+                    Records.of(own.toBuilder().setVersion(entry.getVersion() + 1).build())));
       } else if (!entry.getClusterId().isEmpty() && (known.isPresent() || room-- > 0)) {
         records.add(Records.of(toRow(entry)));
       }

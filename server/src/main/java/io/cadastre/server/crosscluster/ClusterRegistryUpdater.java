@@ -207,22 +207,21 @@ public final class ClusterRegistryUpdater implements LeaderTask {
   private CompletableFuture<Boolean> start(
       Leadership leadership, ExchangeRequest request, PutPeer peer) {
     CompletableFuture<Boolean> succeeded = new CompletableFuture<>();
-    executor.execute(
-        () -> {
-          try {
-            merge(leadership, send(request, peer).getClustersList());
-            succeeded.complete(true);
-          } catch (MetadataException e) {
-            LOG.debug(
-                "Cannot exchange the list of peer clusters with cluster {}: {}",
-                peer.getName(),
-                e.getMessage());
-          } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-          } finally {
-            succeeded.complete(false);
-          }
-        });
+    executor.execute(() -> {
+      try {
+        merge(leadership, send(request, peer).getClustersList());
+        succeeded.complete(true);
+      } catch (MetadataException e) {
+        LOG.debug(
+            "Cannot exchange the list of peer clusters with cluster {}: {}",
+            peer.getName(),
+            e.getMessage());
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      } finally {
+        succeeded.complete(false);
+      }
+    });
     return succeeded;
   }
 

@@ -100,17 +100,16 @@ public final class Following implements LeaderTask {
     List<String> ids = sharing.stream().map(PutPeer::getClusterId).toList();
     followed
         .entrySet()
-        .removeIf(
-            entry -> {
-              Followed one = entry.getValue();
-              if (ids.contains(entry.getKey()) && one.thread().isAlive()) {
-                return false;
-              }
-              one.follower().stop();
-              one.thread().interrupt();
-              remove(one.name());
-              return true;
-            });
+        .removeIf(entry -> {
+          Followed one = entry.getValue();
+          if (ids.contains(entry.getKey()) && one.thread().isAlive()) {
+            return false;
+          }
+          one.follower().stop();
+          one.thread().interrupt();
+          remove(one.name());
+          return true;
+        });
   }
 
   private void follow(Leadership leadership, PutPeer peer) {
@@ -149,12 +148,11 @@ public final class Following implements LeaderTask {
         continue;
       }
       List<StorePlace> theirs = ClusterRegistry.places(peer);
-      mounted.forEach(
-          (mount, place) -> {
-            if (Places.isShared(place, theirs)) {
-              reasons.merge(mount.mountId(), reason(peer, state), (one, other) -> one);
-            }
-          });
+      mounted.forEach((mount, place) -> {
+        if (Places.isShared(place, theirs)) {
+          reasons.merge(mount.mountId(), reason(peer, state), (one, other) -> one);
+        }
+      });
     }
     return reasons;
   }

@@ -31,15 +31,14 @@ final class Places {
       AppliedView view, Collection<StorePlace> places) {
     Map<MountPoint, List<JournalRecord>> records = new LinkedHashMap<>();
     mounted(view)
-        .forEach(
-            (mount, root) -> {
-              for (StorePlace shared : common(List.of(root), places)) {
-                String below = shared.path().substring(root.path().length());
-                records
-                    .computeIfAbsent(mount, unused -> new ArrayList<>())
-                    .add(Invalidations.ofPath(view, NamespacePath.of(mount.path() + "/" + below)));
-              }
-            });
+        .forEach((mount, root) -> {
+          for (StorePlace shared : common(List.of(root), places)) {
+            String below = shared.path().substring(root.path().length());
+            records
+                .computeIfAbsent(mount, unused -> new ArrayList<>())
+                .add(Invalidations.ofPath(view, NamespacePath.of(mount.path() + "/" + below)));
+          }
+        });
     return records;
   }
 

@@ -50,11 +50,9 @@ final class LogTail {
    */
   static Path fileOf(String logger) {
     return Logs.fileOf(logger)
-        .orElseThrow(
-            () ->
-                new MetadataException(
-                    ErrorCode.NOT_FOUND,
-                    "The master's log4j2.xml does not write this log to a file"));
+        .orElseThrow(() ->
+            new MetadataException(
+                ErrorCode.NOT_FOUND, "The master's log4j2.xml does not write this log to a file"));
   }
 
   /** Delivers the lines within the last {@code maxBytes} of a log, oldest first. */

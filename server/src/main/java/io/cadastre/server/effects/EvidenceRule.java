@@ -91,11 +91,10 @@ public final class EvidenceRule {
         .skip(mountPoint.depth())
         .filter(above -> SyncRow.of(view, above.id()).evidence().subtreeIndex() > begun)
         .map(above -> view.get(Family.CHILDREN, KeyLayout.child(above.id(), MARKER)))
-        .anyMatch(
-            marker ->
-                marker != null
-                    && !InodeRow.body(marker).getIncomplete()
-                    && InodeRow.mtimeMillis(marker) >= status.mtimeMillis());
+        .anyMatch(marker ->
+            marker != null
+                && !InodeRow.body(marker).getIncomplete()
+                && InodeRow.mtimeMillis(marker) >= status.mtimeMillis());
   }
 
   /** Whether a new marker in this directory may end files that a sync has already passed. */

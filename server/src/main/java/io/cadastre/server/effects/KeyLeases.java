@@ -120,11 +120,10 @@ public final class KeyLeases {
     // Only a listing can report that such a key is skipped.
     paths.stream()
         .filter(path -> !path.equals(mount.path()) && path.name().equals(INVALID_KEYS))
-        .forEach(
-            path ->
-                records.addAll(
-                    ChangedPlaces.ofEntries(
-                        view, mount.mountId(), path.parent().relativeTo(mount.path()))));
+        .forEach(path ->
+            records.addAll(
+                ChangedPlaces.ofEntries(
+                    view, mount.mountId(), path.parent().relativeTo(mount.path()))));
     return records;
   }
 }

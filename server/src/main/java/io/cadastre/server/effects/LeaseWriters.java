@@ -67,9 +67,8 @@ public final class LeaseWriters {
           && resolver
               .resolveUnlessBelowFile(view, path, Caller.system("internal"))
               .filter(file -> file.exists() && !file.isDirectory() && !file.body().getIncomplete())
-              .filter(
-                  file ->
-                      writers.stream().anyMatch(one -> !one.user().equals(file.body().getOwner())))
+              .filter(file ->
+                  writers.stream().anyMatch(one -> !one.user().equals(file.body().getOwner())))
               .isPresent()) {
         throw new MetadataException(
                 ErrorCode.FILE_STATE,
@@ -119,12 +118,11 @@ public final class LeaseWriters {
     return newest(view, entry)
         .filter(writer -> loaded.getKind() != InodeKind.DIRECTORY)
         .filter(writer -> ofKey.isEmpty() || isPrivate(writer))
-        .map(
-            writer ->
-                loaded.toBuilder()
-                    .setOwner(writer.user())
-                    .setMode(loaded.getMode() & writer.mode())
-                    .build())
+        .map(writer ->
+            loaded.toBuilder()
+                .setOwner(writer.user())
+                .setMode(loaded.getMode() & writer.mode())
+                .build())
         .orElseGet(() -> ofKey.isEmpty() ? loaded : loaded.toBuilder().setOwner(ofKey).build());
   }
 
@@ -148,13 +146,11 @@ public final class LeaseWriters {
   public static InodeBody replaced(AppliedView view, Resolution file, InodeBody old) {
     return newest(view, file)
         .filter(writer -> isPrivate(writer) && old.getKind() == InodeKind.FILE)
-        .map(
-            writer ->
-                old.toBuilder()
-                    .setOwner(
-                        (old.getMode() & Permissions.READ) == 0 ? old.getOwner() : writer.user())
-                    .setMode(old.getMode() & writer.mode())
-                    .build())
+        .map(writer ->
+            old.toBuilder()
+                .setOwner((old.getMode() & Permissions.READ) == 0 ? old.getOwner() : writer.user())
+                .setMode(old.getMode() & writer.mode())
+                .build())
         .orElse(old);
   }
 

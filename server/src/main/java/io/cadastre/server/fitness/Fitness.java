@@ -286,13 +286,12 @@ public final class Fitness implements FitnessLink, AutoCloseable {
     return ownProblems().stream()
         .sorted(Comparator.comparing(Finding::isOfMount))
         .limit(MAX_PROBLEMS)
-        .map(
-            problem ->
-                FitnessProblem.newBuilder()
-                    .setCheck(problem.check().toString())
-                    .setMount(problem.isOfMount() ? problem.subject() : "")
-                    .setText(ProblemText.what(problem) + ". " + ProblemText.remedy(problem))
-                    .build())
+        .map(problem ->
+            FitnessProblem.newBuilder()
+                .setCheck(problem.check().toString())
+                .setMount(problem.isOfMount() ? problem.subject() : "")
+                .setText(ProblemText.what(problem) + ". " + ProblemText.remedy(problem))
+                .build())
         .toList();
   }
 

@@ -81,11 +81,10 @@ final class FitnessWarnings {
     String differences =
         offsets.entrySet().stream()
             .filter(offset -> Math.abs(offset.getValue()) > Clocks.WARN_MILLIS)
-            .map(
-                offset ->
-                    Clocks.describe(offset.getValue())
-                        + (offset.getValue() > 0 ? " " : " of ")
-                        + offset.getKey())
+            .map(offset ->
+                Clocks.describe(offset.getValue())
+                    + (offset.getValue() > 0 ? " " : " of ")
+                    + offset.getKey())
             .collect(Collectors.joining(", and "));
     return differences.isEmpty()
         ? Optional.empty()

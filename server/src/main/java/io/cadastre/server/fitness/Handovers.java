@@ -111,10 +111,8 @@ final class Handovers {
         && now - order.startNanos() >= rules.timeout().toNanos() / 2
         && choices.stream()
             .map(Choice::problem)
-            .anyMatch(
-                problem ->
-                    problem.isAbout(order.problem())
-                        && problem.sinceNanos() - order.startNanos() < 0);
+            .anyMatch(problem ->
+                problem.isAbout(order.problem()) && problem.sinceNanos() - order.startNanos() < 0);
   }
 
   private boolean isDue(long now, Finding problem) {

@@ -77,12 +77,11 @@ final class Orders {
     }
     handovers.inc();
     // The transfer must not wait for the log, which may be on the volume that hangs.
-    threads.execute(
-        () ->
-            LOG.warn(
-                "This master is unfit to lead: {}. Transferring leadership to {}",
-                reason,
-                order.successor()));
+    threads.execute(() ->
+        LOG.warn(
+            "This master is unfit to lead: {}. Transferring leadership to {}",
+            reason,
+            order.successor()));
     try {
       journal.transferLeadership(order.successor(), rules.timeout().toMillis());
     } catch (MetadataException e) {

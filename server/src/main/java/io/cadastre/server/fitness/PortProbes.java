@@ -69,14 +69,13 @@ final class PortProbes {
   /** The ports that this master cannot reach, although their voters send reports. */
   List<Port> closed(long now) {
     return probes.entrySet().stream()
-        .filter(
-            entry ->
-                reports
-                    .of(entry.getKey().raftId(), now)
-                    .filter(report -> report.standing().measured())
-                    .flatMap(report -> entry.getValue().finding(now).map(report::duringContact))
-                    .filter(rules::isProblem)
-                    .isPresent())
+        .filter(entry ->
+            reports
+                .of(entry.getKey().raftId(), now)
+                .filter(report -> report.standing().measured())
+                .flatMap(report -> entry.getValue().finding(now).map(report::duringContact))
+                .filter(rules::isProblem)
+                .isPresent())
         .map(Map.Entry::getKey)
         .toList();
   }

@@ -100,22 +100,21 @@ final class Prober implements AutoCloseable {
 
   private void start(Probe probe) {
     probe.begin(System.nanoTime());
-    threads.execute(
-        () -> {
-          Outcome outcome = Outcome.UNKNOWN;
-          try {
-            outcome = probe.attempt().run();
-          } catch (IOException e) {
-            outcome = Outcome.failed(Objects.requireNonNullElse(e.getMessage(), e.toString()));
-          } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-          } catch (RuntimeException e) {
-            // The journal and the stores refuse calls while this master stops.
-            LOG.debug("The fitness check {} has no result", probe.check(), e);
-          } finally {
-            probe.end(outcome, System.nanoTime());
-          }
-        });
+    threads.execute(() -> {
+      Outcome outcome = Outcome.UNKNOWN;
+      try {
+        outcome = probe.attempt().run();
+      } catch (IOException e) {
+        outcome = Outcome.failed(Objects.requireNonNullElse(e.getMessage(), e.toString()));
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      } catch (RuntimeException e) {
+        // The journal and the stores refuse calls while this master stops.
+        LOG.debug("The fitness check {} has no result", probe.check(), e);
+      } finally {
+        probe.end(outcome, System.nanoTime());
+      }
+    });
   }
 
   /** What this master has found out about itself. */

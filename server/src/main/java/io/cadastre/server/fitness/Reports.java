@@ -126,17 +126,15 @@ final class Reports {
   static FitnessReport.Builder encode(Standing own, Map<PortProbes.Port, Probe> ports, long now) {
     FitnessReport.Builder report = FitnessReport.newBuilder().setCanLead(own.canLead());
     own.electors()
-        .forEach(
-            (name, wrote) ->
-                report.addElectors(
-                    FitnessReport.Elector.newBuilder()
-                        .setName(name)
-                        .setWroteMillisAgo(TimeUnit.NANOSECONDS.toMillis(now - wrote))));
-    ports.forEach(
-        (port, probe) ->
-            probe
-                .finding(now)
-                .ifPresent(one -> report.addResults(encode(one, now).setMember(port.raftId()))));
+        .forEach((name, wrote) ->
+            report.addElectors(
+                FitnessReport.Elector.newBuilder()
+                    .setName(name)
+                    .setWroteMillisAgo(TimeUnit.NANOSECONDS.toMillis(now - wrote))));
+    ports.forEach((port, probe) ->
+        probe
+            .finding(now)
+            .ifPresent(one -> report.addResults(encode(one, now).setMember(port.raftId()))));
     List<Finding> findings = new ArrayList<>(own.findings());
     findings.sort(Comparator.comparingInt(one -> !one.isOfMount() ? 0 : one.failing() ? 1 : 2));
     int bytes = 0;
@@ -163,14 +161,13 @@ final class Reports {
 
   private static Optional<Finding> decode(FitnessReport.Result result, long sentNanos) {
     return Optional.ofNullable(CHECKS.get(result.getCheck()))
-        .map(
-            check ->
-                new Finding(
-                    check,
-                    result.getSubject(),
-                    result.getFailing(),
-                    before(sentNanos, result.getFirstMillisAgo()),
-                    before(sentNanos, result.getLastMillisAgo()),
-                    ""));
+        .map(check ->
+            new Finding(
+                check,
+                result.getSubject(),
+                result.getFailing(),
+                before(sentNanos, result.getFirstMillisAgo()),
+                before(sentNanos, result.getLastMillisAgo()),
+                ""));
   }
 }

@@ -148,9 +148,8 @@ final class Api {
     sources
         .calls()
         .admitted(User.UNIDENTIFIED, 0, sources.catchUp())
-        .whenComplete(
-            (unused, failure) ->
-                call.onEventLoop(failure == null ? next : () -> call.fail(failure)));
+        .whenComplete((unused, failure) ->
+            call.onEventLoop(failure == null ? next : () -> call.fail(failure)));
   }
 
   private void serve(Route route, ApiExchange call, Arguments arguments, Principal principal) {
@@ -231,10 +230,9 @@ final class Api {
   static byte[] body(Request request) {
     return request
         .body()
-        .orElseThrow(
-            () ->
-                new MetadataException(
-                    ErrorCode.TOO_LARGE,
-                    "The request body exceeds " + Limits.MAX_BODY_BYTES + " bytes"));
+        .orElseThrow(() ->
+            new MetadataException(
+                ErrorCode.TOO_LARGE,
+                "The request body exceeds " + Limits.MAX_BODY_BYTES + " bytes"));
   }
 }

@@ -72,15 +72,15 @@ final class OpenApi {
           .put(route.changes() ? "post" : "get", operation(route));
     }
     return """
-        {"openapi":"3.0.3","info":%s,
-        "security":%s,
-        "paths":{
-        %s
-        },"components":{"securitySchemes":%s,
-        "schemas":{
-        %s
-        }}}
-        """
+    {"openapi":"3.0.3","info":%s,
+    "security":%s,
+    "paths":{
+    %s
+    },"components":{"securitySchemes":%s,
+    "schemas":{
+    %s
+    }}}
+    """
         .formatted(INFO, SECURITY, lines(paths), SECURITY_SCHEMES, lines(schemas));
   }
 

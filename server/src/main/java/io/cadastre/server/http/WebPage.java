@@ -47,12 +47,11 @@ final class WebPage {
   /** Its files by the path at which they are served. */
   static Map<String, Supplier<HttpAnswer>> routes() {
     Map<String, Supplier<HttpAnswer>> routes = new TreeMap<>();
-    FILES.forEach(
-        name -> {
-          String type = TYPE_BY_EXTENSION.get(name.substring(name.lastIndexOf('.') + 1));
-          HttpAnswer answer = new HttpAnswer(HttpStatus.OK, type + "; charset=utf-8", read(name));
-          routes.put(name.equals(HTML) ? "/" : "/" + name, () -> answer);
-        });
+    FILES.forEach(name -> {
+      String type = TYPE_BY_EXTENSION.get(name.substring(name.lastIndexOf('.') + 1));
+      HttpAnswer answer = new HttpAnswer(HttpStatus.OK, type + "; charset=utf-8", read(name));
+      routes.put(name.equals(HTML) ? "/" : "/" + name, () -> answer);
+    });
     return routes;
   }
 

@@ -135,12 +135,11 @@ public class LockTable implements AutoCloseable {
       deadlines.add(waiter);
       states.enqueue(waiter);
     }
-    waiter.future.whenComplete(
-        (locked, failure) -> {
-          if (failure != null) {
-            giveUp(waiter);
-          }
-        });
+    waiter.future.whenComplete((locked, failure) -> {
+      if (failure != null) {
+        giveUp(waiter);
+      }
+    });
     return waiter.future;
   }
 

@@ -37,14 +37,13 @@ public record ContentVersions(MountedFileSystems stores) {
     }
     return digest(
         content(mount, file)
-            .orElseGet(
-                () ->
-                    String.join(
-                        "\0",
-                        mount.storeUri(),
-                        storePath,
-                        file.getFingerprint(),
-                        file.getSize() + " " + mtimeMillis)));
+            .orElseGet(() ->
+                String.join(
+                    "\0",
+                    mount.storeUri(),
+                    storePath,
+                    file.getFingerprint(),
+                    file.getSize() + " " + mtimeMillis)));
   }
 
   private Optional<String> content(MountPoint mount, InodeBody file) {

@@ -264,12 +264,11 @@ public final class MountedFileSystems implements AutoCloseable {
       throw SecretOptions.explained(e, options);
     }
     openEvents(uri, options)
-        .ifPresent(
-            events -> {
-              try (events) {
-                events.check(deadline);
-              }
-            });
+        .ifPresent(events -> {
+          try (events) {
+            events.check(deadline);
+          }
+        });
   }
 
   /** A run in which each check has the deadline of a store request. */
@@ -314,10 +313,8 @@ public final class MountedFileSystems implements AutoCloseable {
   public Optional<String> accessPolicy(String uri, List<MountOption> options, boolean writable) {
     List<MountOption> open =
         options.stream()
-            .filter(
-                option ->
-                    !SecretOptions.isSecret(option.name())
-                        && !secretOptions.contains(option.name()))
+            .filter(option ->
+                !SecretOptions.isSecret(option.name()) && !secretOptions.contains(option.name()))
             .toList();
     return registry.accessPolicy(uri, settings(resolve(open)), writable);
   }
@@ -459,16 +456,15 @@ public final class MountedFileSystems implements AutoCloseable {
 
   /** Closes stores whose mounts are gone. */
   public void retain(MountTable mounts) {
-    slots.forEach(
-        (id, slot) -> {
-          if (mounts.byId(id).isEmpty() && slots.remove(id, slot)) {
-            slot.close();
-            // A new mount at that path may already have taken over the metrics.
-            if (slots.values().stream().noneMatch(other -> other.path.equals(slot.path))) {
-              observer.closed(slot.path);
-            }
-          }
-        });
+    slots.forEach((id, slot) -> {
+      if (mounts.byId(id).isEmpty() && slots.remove(id, slot)) {
+        slot.close();
+        // A new mount at that path may already have taken over the metrics.
+        if (slots.values().stream().noneMatch(other -> other.path.equals(slot.path))) {
+          observer.closed(slot.path);
+        }
+      }
+    });
   }
 
   private static void close(OpenStore store) {

@@ -168,11 +168,10 @@ final class ChangeRun {
       return CompletableFuture.completedFuture(false);
     }
     return syncPostponed(refusal)
-        .thenCompose(
-            again ->
-                again
-                    ? CompletableFuture.completedFuture(true)
-                    : recordDifference(StoreDifference.places(refusal, paths)));
+        .thenCompose(again ->
+            again
+                ? CompletableFuture.completedFuture(true)
+                : recordDifference(StoreDifference.places(refusal, paths)));
   }
 
   private CompletableFuture<Boolean> syncPostponed(MetadataException refusal) {
@@ -200,13 +199,12 @@ final class ChangeRun {
     if (!destroysNothing() || recorded.size() > MAX_DIFFERENCES) {
       return done.handle((unused, failure) -> false);
     }
-    return done.handle(
-        (unused, failure) -> {
-          if (failure != null) {
-            throw filter.syncError(call.caller(), paths, failure);
-          }
-          return true;
-        });
+    return done.handle((unused, failure) -> {
+      if (failure != null) {
+        throw filter.syncError(call.caller(), paths, failure);
+      }
+      return true;
+    });
   }
 
   private boolean destroysNothing() {
@@ -220,20 +218,18 @@ final class ChangeRun {
   private boolean hasChanged(Map<NamespacePath, Integer> existing) {
     try (AppliedView view = leadership.view()) {
       return existing.keySet().stream()
-          .anyMatch(
-              path ->
-                  !resolve(view, path)
-                      .map(Resolution::existingDepth)
-                      .equals(Optional.of(existing.get(path))));
+          .anyMatch(path ->
+              !resolve(view, path)
+                  .map(Resolution::existingDepth)
+                  .equals(Optional.of(existing.get(path))));
     }
   }
 
   private CompletableFuture<String> syncPaths(List<NamespacePath> which, SyncOptions options) {
     return each(which, path -> syncs().beforeChange(path, options))
-        .exceptionally(
-            failure -> {
-              throw filter.syncError(call.caller(), paths, failure);
-            });
+        .exceptionally(failure -> {
+          throw filter.syncError(call.caller(), paths, failure);
+        });
   }
 
   private static CompletableFuture<String> each(

@@ -94,11 +94,10 @@ final class DeliveryCheck {
     String delivered = "The store has delivered an event for the test writes";
     return source()
         .filter(source -> source.state() == EventStanding.State.FAILING)
-        .map(
-            source ->
-                Finding.warning(
-                    delivered + ", but " + source.problem(),
-                    "If the warning stays, the store omits some events; set a sync interval"))
+        .map(source ->
+            Finding.warning(
+                delivered + ", but " + source.problem(),
+                "If the warning stays, the store omits some events; set a sync interval"))
         .orElse(Finding.ok(delivered));
   }
 

@@ -31,9 +31,8 @@ final class EffectivePolicies {
       PathPolicy.Builder policy = PathPolicy.newBuilder().setPath(entry.getKey().toString());
       entry
           .getValue()
-          .forEach(
-              (key, value) ->
-                  policy.addProperties(Property.newBuilder().setKey(key).setValue(value)));
+          .forEach((key, value) ->
+              policy.addProperties(Property.newBuilder().setKey(key).setValue(value)));
       policies.addPolicies(policy);
     }
     return policies.build();
@@ -59,10 +58,9 @@ final class EffectivePolicies {
     }
     return MountFreshness.policy(view, path, key)
         .map(policy -> property.setValue(policy.value()).setOrigin("policy " + policy.origin()))
-        .orElseGet(
-            () ->
-                property
-                    .setValue(configuration.shown(key))
-                    .setOrigin("master: " + configuration.origin(key)));
+        .orElseGet(() ->
+            property
+                .setValue(configuration.shown(key))
+                .setOrigin("master: " + configuration.origin(key)));
   }
 }

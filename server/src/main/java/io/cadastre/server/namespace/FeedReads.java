@@ -157,14 +157,12 @@ public final class FeedReads {
           request.getSync().toBuilder().clearFreshTables().setSkipRefused(true).build();
       return reads
           .read(NamespaceReads.ofState(current), (view, pass) -> prepare(view))
-          .thenCompose(
-              unused ->
-                  reads.read(
-                      NamespaceReads.need(
-                          current,
-                          new Query(
-                              path, catchingUp ? SyncDepth.SELF : SyncDepth.ALL, sync, !waited)),
-                      (view, pass) -> page(view)))
+          .thenCompose(unused ->
+              reads.read(
+                  NamespaceReads.need(
+                      current,
+                      new Query(path, catchingUp ? SyncDepth.SELF : SyncDepth.ALL, sync, !waited)),
+                  (view, pass) -> page(view)))
           .thenCompose(response -> respondOrWait(response, System.nanoTime() - startNanos));
     }
 
@@ -208,12 +206,11 @@ public final class FeedReads {
                       ? CompletableFuture.completedFuture(response)
                       : attempt(System.nanoTime()),
               call.caller().share().on(planner))
-          .exceptionallyCompose(
-              failure ->
-                  // The next call could not resume this sync, so it starts from the last page.
-                  MetadataExceptions.unwrap(failure).context().containsKey(ErrorInfos.PROGRESS_ID)
-                      ? CompletableFuture.completedFuture(response)
-                      : CompletableFuture.failedFuture(failure));
+          .exceptionallyCompose(failure ->
+              // The next call could not resume this sync, so it starts from the last page.
+              MetadataExceptions.unwrap(failure).context().containsKey(ErrorInfos.PROGRESS_ID)
+                  ? CompletableFuture.completedFuture(response)
+                  : CompletableFuture.failedFuture(failure));
     }
   }
 }

@@ -96,13 +96,12 @@ public final class FollowerChecks {
   private CompletableFuture<List<MountCheck>> ask(String name, CallRequest request) {
     return peers
         .apply(name, request)
-        .thenApply(
-            response -> {
-              if (response.hasError()) {
-                throw ErrorInfos.toException(response.getError());
-              }
-              return response.getMountCheck().getChecksList();
-            })
+        .thenApply(response -> {
+          if (response.hasError()) {
+            throw ErrorInfos.toException(response.getError());
+          }
+          return response.getMountCheck().getChecksList();
+        })
         .exceptionally(failure -> List.of(notChecked(name, MetadataExceptions.unwrap(failure))));
   }
 
@@ -140,23 +139,20 @@ public final class FollowerChecks {
               .findFirst();
       boolean shared =
           leaders
-              .filter(
-                  one ->
-                      one.getStatus() == check.getStatus()
-                          && one.getRemedy().equals(check.getRemedy()))
+              .filter(one ->
+                  one.getStatus() == check.getStatus() && one.getRemedy().equals(check.getRemedy()))
               .isPresent();
       boolean problem = check.getStatus() == Status.WARNING || check.getStatus() == Status.FAILED;
       if (summary.getStatus() == Status.SKIPPED || (problem && !shared)) {
         MountCheck.Builder row = check.toBuilder().setName(check.getName() + " on " + name);
         leaders
             .filter(one -> one.getStatus() == Status.OK && OF_THE_HOST.contains(one.getName()))
-            .ifPresent(
-                one ->
-                    row.setRemedy(
-                        "Give "
-                            + name
-                            + " the same secrets, plug-ins, mounted file systems and network access as "
-                            + one.getMaster()));
+            .ifPresent(one ->
+                row.setRemedy(
+                    "Give "
+                        + name
+                        + " the same secrets, plug-ins, mounted file systems and network access as "
+                        + one.getMaster()));
         merged.addChecks(row);
       }
     }

@@ -98,12 +98,8 @@ final class KeyReads {
       pass.leadership()
           .keys()
           .shown(call.caller().user(), file.get(), servable, nowMillis)
-          .ifPresent(
-              shown ->
-                  status
-                      .getShownBuilder()
-                      .setSize(shown.size())
-                      .setAgeMillis(shown.age().toMillis()));
+          .ifPresent(shown ->
+              status.getShownBuilder().setSize(shown.size()).setAgeMillis(shown.age().toMillis()));
     }
     if (servable == Servable.NOW) {
       InodeBody body = file.get().body();
@@ -212,9 +208,8 @@ final class KeyReads {
     private CompletableFuture<CallResponse.Builder> lookUp(CallResponse.Builder forwarded) {
       return reads
           .read(lookup, (view, pass) -> pass.staleReason().isEmpty() ? read(view, true) : forwarded)
-          .thenCompose(
-              response ->
-                  lookup == null ? next(response) : CompletableFuture.completedFuture(response));
+          .thenCompose(response ->
+              lookup == null ? next(response) : CompletableFuture.completedFuture(response));
     }
 
     /**

@@ -54,16 +54,15 @@ public final class LargestEntries {
   List<CountResult.Entry> sorted() {
     return kept.stream()
         .sorted(LARGEST_FIRST)
-        .map(
-            entry ->
-                CountResult.Entry.newBuilder()
-                    .setName(KeyLayout.nameOf(entry.key()))
-                    .setKind(entry.kind())
-                    .setFiles(entry.count().getFiles())
-                    .setDirectories(entry.count().getDirectories())
-                    .setBytes(entry.count().getBytes())
-                    .setUnreadable(entry.count().getUnreadable())
-                    .build())
+        .map(entry ->
+            CountResult.Entry.newBuilder()
+                .setName(KeyLayout.nameOf(entry.key()))
+                .setKind(entry.kind())
+                .setFiles(entry.count().getFiles())
+                .setDirectories(entry.count().getDirectories())
+                .setBytes(entry.count().getBytes())
+                .setUnreadable(entry.count().getUnreadable())
+                .build())
         .toList();
   }
 }

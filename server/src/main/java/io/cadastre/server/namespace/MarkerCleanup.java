@@ -69,19 +69,18 @@ final class MarkerCleanup {
             leadership,
             new CallContext(change.caller(), id, change.digest(), deadline),
             new DeleteMarkersOperation(entries, leadership.markers(), stores))
-        .handle(
-            (applied, failure) -> {
-              synchronized (unanswered) {
-                unanswered.remove(sequence);
-                leadership.operations().acknowledge(client, unanswered.first());
-              }
-              if (failure != null) {
-                LOG.debug(
-                    "Cannot delete the directory markers above {}: {}",
-                    entries.get(0),
-                    MetadataExceptions.unwrap(failure).getMessage());
-              }
-              return null;
-            });
+        .handle((applied, failure) -> {
+          synchronized (unanswered) {
+            unanswered.remove(sequence);
+            leadership.operations().acknowledge(client, unanswered.first());
+          }
+          if (failure != null) {
+            LOG.debug(
+                "Cannot delete the directory markers above {}: {}",
+                entries.get(0),
+                MetadataExceptions.unwrap(failure).getMessage());
+          }
+          return null;
+        });
   }
 }

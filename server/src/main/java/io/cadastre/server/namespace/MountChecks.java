@@ -81,10 +81,9 @@ public final class MountChecks {
         call.request().getCheckMount().hasFollower() ? null : leaderships.require();
     return reads
         .read(NamespaceReads.ofState(call), (view, pass) -> CallResponse.newBuilder())
-        .thenCompose(
-            response ->
-                (leadership == null ? onFollower(call) : onEveryMaster(leadership, call))
-                    .thenApply(response::setMountCheck));
+        .thenCompose(response ->
+            (leadership == null ? onFollower(call) : onEveryMaster(leadership, call))
+                .thenApply(response::setMountCheck));
   }
 
   private static void validate(CheckMount request) {
@@ -145,11 +144,10 @@ public final class MountChecks {
     if (!request.getFollower().getLeadersRoot().isEmpty()) {
       run.requireLeadersRoot(request.getFollower().getLeadersRoot());
     }
-    return onOwnThread(
-        () -> {
-          stores.check(target.uri(), target.options(), target.mount(), run);
-          return report(target, run);
-        });
+    return onOwnThread(() -> {
+      stores.check(target.uri(), target.options(), target.mount(), run);
+      return report(target, run);
+    });
   }
 
   private CheckRun newRun(Target target, NamespaceReads.Call call) {
@@ -211,11 +209,10 @@ public final class MountChecks {
     String policy =
         stores
             .accessPolicy(target.uri(), target.options(), target.writable())
-            .orElseThrow(
-                () ->
-                    new MetadataException(
-                        ErrorCode.INVALID_ARGUMENT,
-                        "This kind of store has no IAM policy: " + target.uri()));
+            .orElseThrow(() ->
+                new MetadataException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "This kind of store has no IAM policy: " + target.uri()));
     return MountCheckReport.newBuilder().setStoreUri(target.uri()).setPolicy(policy).build();
   }
 
@@ -225,19 +222,18 @@ public final class MountChecks {
     MountCheckReport.Builder report =
         MountCheckReport.newBuilder().setStoreUri(target.uri()).setPassed(true);
     run.findings()
-        .forEach(
-            (name, finding) -> {
-              report.addChecks(
-                  MountCheck.newBuilder()
-                      .setName(name)
-                      .setMaster(node)
-                      .setStatus(MountCheck.Status.valueOf(finding.status().name()))
-                      .setDetail(redactor.redact(finding.detail()))
-                      .setRemedy(finding.remedy()));
-              if (finding.status() == Finding.Status.FAILED) {
-                report.setPassed(false);
-              }
-            });
+        .forEach((name, finding) -> {
+          report.addChecks(
+              MountCheck.newBuilder()
+                  .setName(name)
+                  .setMaster(node)
+                  .setStatus(MountCheck.Status.valueOf(finding.status().name()))
+                  .setDetail(redactor.redact(finding.detail()))
+                  .setRemedy(finding.remedy()));
+          if (finding.status() == Finding.Status.FAILED) {
+            report.setPassed(false);
+          }
+        });
     return report.addMasters(FollowerChecks.summary(node, report.getChecksList())).build();
   }
 }

@@ -53,15 +53,14 @@ final class MountReader {
         .ifPresent(source -> add(entry, source));
     mount
         .options()
-        .forEach(
-            option ->
-                entry.addOptions(
-                    MountOption.newBuilder()
-                        .setName(option.name())
-                        .setValue(
-                            SecretOptions.isSecret(option.name())
-                                ? SecretOptions.HIDDEN
-                                : option.value())));
+        .forEach(option ->
+            entry.addOptions(
+                MountOption.newBuilder()
+                    .setName(option.name())
+                    .setValue(
+                        SecretOptions.isSecret(option.name())
+                            ? SecretOptions.HIDDEN
+                            : option.value())));
     return entry.build();
   }
 

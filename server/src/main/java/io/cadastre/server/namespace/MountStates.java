@@ -78,21 +78,20 @@ public final class MountStates {
         .read(
             NamespaceReads.ofState(call),
             (view, pass) -> CallResponse.newBuilder().setMounts(table(view, pass, call.caller())))
-        .thenCompose(
-            response ->
-                counts
-                    .collect()
-                    .thenApply(Optional::of)
-                    .completeOnTimeout(
-                        Optional.empty(),
-                        (call.deadlineNanos() - System.nanoTime()) / 2,
-                        TimeUnit.NANOSECONDS)
-                    .thenApplyAsync(
-                        balances -> {
-                          balances.ifPresent(all -> add(response.getMountsBuilder(), all));
-                          return response;
-                        },
-                        call.caller().share().on(scans)));
+        .thenCompose(response ->
+            counts
+                .collect()
+                .thenApply(Optional::of)
+                .completeOnTimeout(
+                    Optional.empty(),
+                    (call.deadlineNanos() - System.nanoTime()) / 2,
+                    TimeUnit.NANOSECONDS)
+                .thenApplyAsync(
+                    balances -> {
+                      balances.ifPresent(all -> add(response.getMountsBuilder(), all));
+                      return response;
+                    },
+                    call.caller().share().on(scans)));
   }
 
   private MountTable.Builder table(AppliedView view, ReadPass pass, Caller caller) {
@@ -109,14 +108,12 @@ public final class MountStates {
       freshness
           .rules()
           .directory(view, mount.path())
-          .ifPresent(
-              root -> {
-                long synced =
-                    freshness.marks().listedMillis(view, root, mount.path(), SyncDepth.ALL);
-                state
-                    .setLoaded(freshness.marks().wasLoaded(view, root, mount.path(), SyncDepth.ALL))
-                    .setSyncedMillis(synced > Marks.OLDEST_MILLIS ? synced : 0);
-              });
+          .ifPresent(root -> {
+            long synced = freshness.marks().listedMillis(view, root, mount.path(), SyncDepth.ALL);
+            state
+                .setLoaded(freshness.marks().wasLoaded(view, root, mount.path(), SyncDepth.ALL))
+                .setSyncedMillis(synced > Marks.OLDEST_MILLIS ? synced : 0);
+          });
     }
     return table;
   }

@@ -79,12 +79,10 @@ final class NamespaceChanges {
             ? CompletableFuture.completedFuture("")
             : run.prepare();
     return compared
-        .handle(
-            (unused, failure) ->
-                failure == null
-                    ? transactions.runAgainAfterSync(leadership, call, operation, run::syncAfter)
-                    : transactions.refuse(
-                        leadership, call, filter.syncError(caller, paths, failure)))
+        .handle((unused, failure) ->
+            failure == null
+                ? transactions.runAgainAfterSync(leadership, call, operation, run::syncAfter)
+                : transactions.refuse(leadership, call, filter.syncError(caller, paths, failure)))
         .thenCompose(Function.identity())
         .thenCompose(applied -> markers.after(leadership, call, applied))
         .thenApply(applied -> done(leadership, applied));

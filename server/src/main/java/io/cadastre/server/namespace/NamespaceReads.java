@@ -118,30 +118,27 @@ public final class NamespaceReads {
     }
     // The read's view can have a file on the way that the view of the choice lacked.
     return status(call, path, chosen, reader)
-        .exceptionallyCompose(
-            failure ->
-                chosen.needsSync(failure)
-                    ? status(call, path, chosen.withSync(request), reader)
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            chosen.needsSync(failure)
+                ? status(call, path, chosen.withSync(request), reader)
+                : CompletableFuture.failedFuture(failure));
   }
 
   private CompletableFuture<CallResponse.Builder> status(
       Call call, NamespacePath path, StatusSync chosen, Reader reader) {
     return CompletableFuture.completedFuture(need(call, path, SyncDepth.SELF, chosen.options()))
-        .thenCompose(
-            need ->
-                answer(
-                    need,
-                    pass -> {
-                      Optional<CallResponse.Builder> response = readNow(need, pass, reader);
-                      response.ifPresent(
-                          found -> chosen.describe(found.getServedBuilder(), pass.state() == null));
-                      return CompletableFuture.completedFuture(response);
-                    }))
-        .exceptionally(
-            failure -> {
-              throw chosen.error(failure);
-            });
+        .thenCompose(need ->
+            answer(
+                need,
+                pass -> {
+                  Optional<CallResponse.Builder> response = readNow(need, pass, reader);
+                  response.ifPresent(
+                      found -> chosen.describe(found.getServedBuilder(), pass.state() == null));
+                  return CompletableFuture.completedFuture(response);
+                }))
+        .exceptionally(failure -> {
+          throw chosen.error(failure);
+        });
   }
 
   CompletableFuture<CallResponse.Builder> exists(Call call) {
@@ -294,16 +291,15 @@ public final class NamespaceReads {
         slot ->
             replica
                 .coveredView(need, pass)
-                .map(
-                    view ->
-                        lists.open(
-                            request,
-                            pass.covered().stream().anyMatch(covered -> !covered.upTo().isEmpty()),
-                            caller,
-                            slot,
-                            view,
-                            ResponseFilter.served(
-                                view, caller, request.getPath(), served(view, need, pass)))));
+                .map(view ->
+                    lists.open(
+                        request,
+                        pass.covered().stream().anyMatch(covered -> !covered.upTo().isEmpty()),
+                        caller,
+                        slot,
+                        view,
+                        ResponseFilter.served(
+                            view, caller, request.getPath(), served(view, need, pass)))));
   }
 
   /** Syncs the tables that a recursive listing passes through; keeps the first stale reason. */
@@ -319,11 +315,10 @@ public final class NamespaceReads {
         continue;
       }
       all =
-          all.thenCompose(
-              earlier ->
-                  replica
-                      .ready(need.at(table), leaderships::require)
-                      .thenApply(latest -> earlier.staleReason().isEmpty() ? latest : earlier));
+          all.thenCompose(earlier ->
+              replica
+                  .ready(need.at(table), leaderships::require)
+                  .thenApply(latest -> earlier.staleReason().isEmpty() ? latest : earlier));
     }
     return all.thenApply(synced -> synced.withCovered(pass.covered()));
   }
@@ -360,11 +355,8 @@ public final class NamespaceReads {
         ready.isDone() && !ready.isCompletedExceptionally()
             ? attempt.apply(ready.join())
             : ready.thenCompose(attempt);
-    return result.thenCompose(
-        found ->
-            found.isPresent()
-                ? CompletableFuture.completedFuture(found.get())
-                : again(need, attempt));
+    return result.thenCompose(found ->
+        found.isPresent() ? CompletableFuture.completedFuture(found.get()) : again(need, attempt));
   }
 
   private <T> CompletableFuture<T> again(
@@ -383,12 +375,11 @@ public final class NamespaceReads {
   private Optional<CallResponse.Builder> readNow(ReadNeed need, ReadPass pass, Reader reader) {
     return replica
         .coveredView(need, pass)
-        .map(
-            view -> {
-              try (view) {
-                return reader.read(view, pass).setServed(served(view, need, pass));
-              }
-            });
+        .map(view -> {
+          try (view) {
+            return reader.read(view, pass).setServed(served(view, need, pass));
+          }
+        });
   }
 
   private ServedAt served(AppliedView view, ReadNeed need, ReadPass pass) {

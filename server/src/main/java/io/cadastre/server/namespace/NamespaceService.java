@@ -69,11 +69,10 @@ public final class NamespaceService {
     sync.called();
     return reads
         .list(request, caller, arrivalNanos, deadlineNanos)
-        .exceptionally(
-            failure -> {
-              caller.checkAgain();
-              throw filter.readError(caller, request.getPath(), failure);
-            });
+        .exceptionally(failure -> {
+          caller.checkAgain();
+          throw filter.readError(caller, request.getPath(), failure);
+        });
   }
 
   /** Runs one call. The future fails with a {@link MetadataException} only. */
@@ -100,10 +99,9 @@ public final class NamespaceService {
               caller.checkAgain();
               return read;
             })
-        .thenApply(
-            result -> {
-              caller.checkAgain();
-              return result;
-            });
+        .thenApply(result -> {
+          caller.checkAgain();
+          return result;
+        });
   }
 }

@@ -46,16 +46,15 @@ final class ResponseFilter {
     CallSpec spec = CallSpecs.of(request);
     String subject = spec.subject(request);
     String destination = spec.destination(request);
-    return outcome.handle(
-        (response, failure) -> {
-          if (failure != null) {
-            // Only the transaction may turn the failure of a change into a final refusal.
-            throw request.hasOperationId()
-                ? error(caller, subject, destination, failure)
-                : readError(caller, subject, failure);
-          }
-          return isPlain(response) ? response : response(caller, subject, response);
-        });
+    return outcome.handle((response, failure) -> {
+      if (failure != null) {
+        // Only the transaction may turn the failure of a change into a final refusal.
+        throw request.hasOperationId()
+            ? error(caller, subject, destination, failure)
+            : readError(caller, subject, failure);
+      }
+      return isPlain(response) ? response : response(caller, subject, response);
+    });
   }
 
   private static boolean isPlain(CallResponse.Builder response) {

@@ -81,14 +81,13 @@ public final class FormatRaiser implements LeaderTask {
     }
     return formats
         .support(QuorumStatus.PATIENCE_MILLIS)
-        .thenApply(
-            all -> {
-              status.setObstacle(obstacle(all));
-              if (status.getObstacle().isEmpty()) {
-                status.setRaiseInMillis(remainingMillis(all));
-              }
-              return status.build();
-            });
+        .thenApply(all -> {
+          status.setObstacle(obstacle(all));
+          if (status.getObstacle().isEmpty()) {
+            status.setRaiseInMillis(remainingMillis(all));
+          }
+          return status.build();
+        });
   }
 
   private String obstacle(MemberFormats.Support all) {

@@ -151,14 +151,10 @@ public final class MemberChanges {
 
   private static Membership.Member member(Membership now, String field, String name) {
     return now.byName(name)
-        .orElseThrow(
-            () ->
-                MetadataException.invalid(
-                    field,
-                    "'"
-                        + name
-                        + "' is not a member of this cluster; expected one of "
-                        + now.names()));
+        .orElseThrow(() ->
+            MetadataException.invalid(
+                field,
+                "'" + name + "' is not a member of this cluster; expected one of " + now.names()));
   }
 
   private static List<Membership.Member> without(Membership now, Membership.Member leaving) {
@@ -215,11 +211,9 @@ public final class MemberChanges {
             .filter(info -> info.lastContactMillis() <= HEARD_MILLIS)
             .mapToLong(info -> journal.appliedRaftIndex() - info.matchIndex())
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new MetadataException(
-                        ErrorCode.UNAVAILABLE,
-                        reader.name() + " does not respond; start it first"));
+            .orElseThrow(() ->
+                new MetadataException(
+                    ErrorCode.UNAVAILABLE, reader.name() + " does not respond; start it first"));
     return new Plan(
         after,
         "",

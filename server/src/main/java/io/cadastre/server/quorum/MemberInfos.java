@@ -47,11 +47,10 @@ public final class MemberInfos {
    */
   public CompletableFuture<Map<String, NodeInfo>> ask(long patienceMillis) {
     return askAll(patienceMillis)
-        .thenApply(
-            answers -> {
-              answers.values().removeIf(info -> !GroupIds.of(info).equals(groupId));
-              return answers;
-            });
+        .thenApply(answers -> {
+          answers.values().removeIf(info -> !GroupIds.of(info).equals(groupId));
+          return answers;
+        });
   }
 
   /** The same with those whose storage is of another cluster, or of none yet. */
@@ -68,13 +67,12 @@ public final class MemberInfos {
       }
     }
     return CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new))
-        .thenApply(
-            unused -> {
-              channels.close();
-              Map<String, NodeInfo> answers = new HashMap<>();
-              asked.forEach((name, answer) -> take(name, answer.join(), answers));
-              return answers;
-            });
+        .thenApply(unused -> {
+          channels.close();
+          Map<String, NodeInfo> answers = new HashMap<>();
+          asked.forEach((name, answer) -> take(name, answer.join(), answers));
+          return answers;
+        });
   }
 
   private static void take(String name, NodeInfo info, Map<String, NodeInfo> answers) {

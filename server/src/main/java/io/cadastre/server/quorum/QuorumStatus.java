@@ -182,9 +182,8 @@ public final class QuorumStatus {
     } else {
       journal
           .writtenMillis(shown + 1)
-          .ifPresent(
-              written ->
-                  member.setBehindMillis(Math.max(0, leadership.clock().millis() - written)));
+          .ifPresent(written ->
+              member.setBehindMillis(Math.max(0, leadership.clock().millis() - written)));
     }
   }
 

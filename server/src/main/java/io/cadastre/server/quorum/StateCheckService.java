@@ -124,26 +124,24 @@ public final class StateCheckService implements StateChecks, AutoCloseable {
     long index = view.stateIndex();
     put(index, StateHashResult.newBuilder().setState("PENDING"));
     try {
-      hasher.execute(
-          () -> {
-            try (view) {
-              long expected = estimate.getAsLong();
-              StateHash hash =
-                  StateHash.of(
-                      view, Workers.halfOfTheCores(), rows -> hashed(index, rows, expected));
-              put(
-                  index,
-                  StateHashResult.newBuilder()
-                      .setState("READY")
-                      .setHash(hash.hash())
-                      .setRows(hash.rows()));
-            } catch (CancellationException e) {
-              put(index, StateHashResult.newBuilder().setState("FAILED"));
-            } catch (RuntimeException e) {
-              LOG.error("The state at index {} could not be hashed", index, e);
-              put(index, StateHashResult.newBuilder().setState("FAILED"));
-            }
-          });
+      hasher.execute(() -> {
+        try (view) {
+          long expected = estimate.getAsLong();
+          StateHash hash =
+              StateHash.of(view, Workers.halfOfTheCores(), rows -> hashed(index, rows, expected));
+          put(
+              index,
+              StateHashResult.newBuilder()
+                  .setState("READY")
+                  .setHash(hash.hash())
+                  .setRows(hash.rows()));
+        } catch (CancellationException e) {
+          put(index, StateHashResult.newBuilder().setState("FAILED"));
+        } catch (RuntimeException e) {
+          LOG.error("The state at index {} could not be hashed", index, e);
+          put(index, StateHashResult.newBuilder().setState("FAILED"));
+        }
+      });
     } catch (RejectedExecutionException e) {
       view.close();
       LOG.warn("Skipped hashing the state at index {}: earlier checks are still running", index);
@@ -207,12 +205,11 @@ public final class StateCheckService implements StateChecks, AutoCloseable {
         Threads.daemon(node + "-state-check", () -> run(leadership, timeoutMillis, started));
     thread.start();
     return await(started, deadline)
-        .orElseThrow(
-            () ->
-                new MetadataException(
-                    ErrorCode.DEADLINE_EXCEEDED,
-                    "The check was not journaled in time; make sure that a majority of the"
-                        + " masters is running"));
+        .orElseThrow(() ->
+            new MetadataException(
+                ErrorCode.DEADLINE_EXCEEDED,
+                "The check was not journaled in time; make sure that a majority of the"
+                    + " masters is running"));
   }
 
   @Override
@@ -233,12 +230,11 @@ public final class StateCheckService implements StateChecks, AutoCloseable {
 
   private static CheckStateResult await(Check check, long deadline) {
     return await(check.end(), deadline)
-        .orElseGet(
-            () ->
-                outcome(check.index(), check.hashes().results())
-                    .setVerdict("INCOMPLETE")
-                    .setRunning(true)
-                    .build());
+        .orElseGet(() ->
+            outcome(check.index(), check.hashes().results())
+                .setVerdict("INCOMPLETE")
+                .setRunning(true)
+                .build());
   }
 
   /** Returns empty if the deadline passes. */

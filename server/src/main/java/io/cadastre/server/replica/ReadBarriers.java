@@ -180,10 +180,9 @@ public final class ReadBarriers {
     return engine
         .await(stateIndex)
         .orTimeout(Math.max(1, patienceNanos), TimeUnit.NANOSECONDS)
-        .exceptionally(
-            failure -> {
-              throw behind();
-            });
+        .exceptionally(failure -> {
+          throw behind();
+        });
   }
 
   /** Fails the waiters that have timed out. Called many times a second. */

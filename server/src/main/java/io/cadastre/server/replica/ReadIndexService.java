@@ -79,9 +79,8 @@ public final class ReadIndexService {
             leadership ->
                 gate.pass(leadership, System.nanoTime() + MAX_WAIT_NANOS)
                     .thenApply(unused -> point(leadership, request, answer)))
-        .exceptionally(
-            failure ->
-                answer.setError(ErrorInfos.toProto(MetadataExceptions.unwrap(failure))).build());
+        .exceptionally(failure ->
+            answer.setError(ErrorInfos.toProto(MetadataExceptions.unwrap(failure))).build());
   }
 
   /**
@@ -149,9 +148,8 @@ public final class ReadIndexService {
     noteReadPaths(leadership, request);
     sync.staleMounts()
         .all()
-        .forEach(
-            (mountId, reason) ->
-                answer.addSilences(Silence.newBuilder().setMountId(mountId).setReason(reason)));
+        .forEach((mountId, reason) ->
+            answer.addSilences(Silence.newBuilder().setMountId(mountId).setReason(reason)));
     return answer
         .setStateIndex(published.stateIndex())
         .setTerm(leadership.term())
@@ -172,15 +170,13 @@ public final class ReadIndexService {
                         new User(request.getUser(), request.getSuperuser()),
                         query(request),
                         deadline)
-                    .thenCompose(
-                        checked ->
-                            gate.pass(leadership, deadline)
-                                .thenApply(unused -> compared(leadership, request, checked))))
-        .exceptionally(
-            failure ->
-                CompareResponse.newBuilder()
-                    .setError(ErrorInfos.toProto(MetadataExceptions.unwrap(failure)))
-                    .build());
+                    .thenCompose(checked ->
+                        gate.pass(leadership, deadline)
+                            .thenApply(unused -> compared(leadership, request, checked))))
+        .exceptionally(failure ->
+            CompareResponse.newBuilder()
+                .setError(ErrorInfos.toProto(MetadataExceptions.unwrap(failure)))
+                .build());
   }
 
   private static Query query(CompareRequest request) {

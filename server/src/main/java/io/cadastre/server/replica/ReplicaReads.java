@@ -291,14 +291,13 @@ public final class ReplicaReads {
     }
     List<Coverage> covered =
         answer.getCoveredList().stream()
-            .map(
-                one ->
-                    new Coverage(
-                        NamespacePath.of(one.getPath()),
-                        one.getStateIndex(),
-                        one.getDirectoryId(),
-                        one.getUpTo(),
-                        one.hasEvidenceIndex() ? one.getEvidenceIndex() : Coverage.ANY_EVIDENCE))
+            .map(one ->
+                new Coverage(
+                    NamespacePath.of(one.getPath()),
+                    one.getStateIndex(),
+                    one.getDirectoryId(),
+                    one.getUpTo(),
+                    one.hasEvidenceIndex() ? one.getEvidenceIndex() : Coverage.ANY_EVIDENCE))
             .toList();
     return Verdict.answer(answer.getStaleReason(), covered);
   }

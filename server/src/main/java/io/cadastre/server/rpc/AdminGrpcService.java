@@ -170,15 +170,14 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
     } catch (MetadataException e) {
       answer = CompletableFuture.failedFuture(e);
     }
-    answer.whenComplete(
-        (info, failure) -> {
-          if (failure == null) {
-            observer.onNext(info);
-            observer.onCompleted();
-          } else {
-            observer.onError(StatusMapper.toStatus(MetadataExceptions.unwrap(failure)));
-          }
-        });
+    answer.whenComplete((info, failure) -> {
+      if (failure == null) {
+        observer.onNext(info);
+        observer.onCompleted();
+      } else {
+        observer.onError(StatusMapper.toStatus(MetadataExceptions.unwrap(failure)));
+      }
+    });
   }
 
   @Override
@@ -362,21 +361,20 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
     CountedCall.recorded().set(true);
     long start = System.nanoTime();
     try {
-      slow.execute(
-          () -> {
-            T answer;
-            String result = "OK";
-            try {
-              answer = work.run();
-            } catch (RuntimeException e) {
-              MetadataException error = MetadataExceptions.unwrap(e);
-              result = error.code().name();
-              answer = failed.apply(error);
-            }
-            write(caller, what, subject, result, answer, System.nanoTime() - start);
-            observer.onNext(answer);
-            observer.onCompleted();
-          });
+      slow.execute(() -> {
+        T answer;
+        String result = "OK";
+        try {
+          answer = work.run();
+        } catch (RuntimeException e) {
+          MetadataException error = MetadataExceptions.unwrap(e);
+          result = error.code().name();
+          answer = failed.apply(error);
+        }
+        write(caller, what, subject, result, answer, System.nanoTime() - start);
+        observer.onNext(answer);
+        observer.onCompleted();
+      });
     } catch (RejectedExecutionException e) {
       audit.write(caller, what, subject, ErrorCode.BUSY.name(), System.nanoTime() - start);
       observer.onError(

@@ -82,23 +82,16 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
         slow,
         () ->
             now(() -> commands.manage(request))
-                .whenComplete(
-                    (report, failure) -> {
-                      if (request.getChangeCase() != ManageRequest.ChangeCase.CHANGE_NOT_SET) {
-                        String result =
-                            failure == null
-                                ? "OK"
-                                : MetadataExceptions.unwrap(failure).code().name();
-                        String text =
-                            TextFormat.printer()
-                                .emittingSingleLine(true)
-                                .printToString(request)
-                                .trim();
-                        recorded.set(true);
-                        audit.write(
-                            caller, "cross_cluster", text, result, System.nanoTime() - start);
-                      }
-                    }));
+                .whenComplete((report, failure) -> {
+                  if (request.getChangeCase() != ManageRequest.ChangeCase.CHANGE_NOT_SET) {
+                    String result =
+                        failure == null ? "OK" : MetadataExceptions.unwrap(failure).code().name();
+                    String text =
+                        TextFormat.printer().emittingSingleLine(true).printToString(request).trim();
+                    recorded.set(true);
+                    audit.write(caller, "cross_cluster", text, result, System.nanoTime() - start);
+                  }
+                }));
   }
 
   private interface Work<T> {
@@ -134,15 +127,14 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
       failed(observer, e);
       return;
     }
-    answer.whenComplete(
-        (result, failure) -> {
-          if (failure == null) {
-            observer.onNext(result);
-            observer.onCompleted();
-          } else {
-            failed(observer, failure);
-          }
-        });
+    answer.whenComplete((result, failure) -> {
+      if (failure == null) {
+        observer.onNext(result);
+        observer.onCompleted();
+      } else {
+        failed(observer, failure);
+      }
+    });
   }
 
   private static void failed(StreamObserver<?> observer, Throwable failure) {

@@ -83,13 +83,12 @@ public final class LeaderLink implements ReadIndexClient, LeaderCalls, AutoClose
       }
       CompletableFuture<BarrierResponse> answer =
           current == null ? own.barrier(request.build()) : current.ask(request);
-      return answer.thenApply(
-          response -> {
-            if (response.hasError()) {
-              throw ErrorInfos.toException(response.getError());
-            }
-            return response;
-          });
+      return answer.thenApply(response -> {
+        if (response.hasError()) {
+          throw ErrorInfos.toException(response.getError());
+        }
+        return response;
+      });
     } catch (MetadataException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -256,10 +255,9 @@ public final class LeaderLink implements ReadIndexClient, LeaderCalls, AutoClose
           .withDeadlineAfter(
               Integer.toUnsignedLong(request.getTimeoutMillis()), TimeUnit.MILLISECONDS)
           .compare(request, answer);
-      return answer.exceptionally(
-          failure -> {
-            throw unreachable(raftId, failure);
-          });
+      return answer.exceptionally(failure -> {
+        throw unreachable(raftId, failure);
+      });
     }
 
     CompletableFuture<CallResponse> call(CallRequest request) {
@@ -269,12 +267,11 @@ public final class LeaderLink implements ReadIndexClient, LeaderCalls, AutoClose
               Integer.toUnsignedLong(request.getTimeoutMillis()) + SPARE_MILLIS,
               TimeUnit.MILLISECONDS)
           .call(request, answer);
-      return answer.exceptionally(
-          failure -> {
-            throw new MetadataException(
-                ErrorCode.OUTCOME_UNKNOWN,
-                "No response was received: " + unreachable(raftId, failure).getMessage());
-          });
+      return answer.exceptionally(failure -> {
+        throw new MetadataException(
+            ErrorCode.OUTCOME_UNKNOWN,
+            "No response was received: " + unreachable(raftId, failure).getMessage());
+      });
     }
 
     CompletableFuture<QuorumInfo> quorum() {

@@ -60,16 +60,15 @@ final class ListStream implements RunningCalls.Cancellable {
   void start(Opener opener) {
     opening = opener.open();
     running.begin();
-    opening.whenComplete(
-        (opened, failure) -> {
-          if (failure != null) {
-            fail(MetadataExceptions.unwrap(failure));
-          } else {
-            listing = opened;
-            opened.onOverdue(this::schedule);
-            schedule();
-          }
-        });
+    opening.whenComplete((opened, failure) -> {
+      if (failure != null) {
+        fail(MetadataExceptions.unwrap(failure));
+      } else {
+        listing = opened;
+        opened.onOverdue(this::schedule);
+        schedule();
+      }
+    });
   }
 
   @Override

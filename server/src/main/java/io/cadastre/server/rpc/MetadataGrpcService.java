@@ -222,11 +222,10 @@ public final class MetadataGrpcService {
               follower.accept(run);
             },
             scans)
-        .whenComplete(
-            (unused, failure) -> {
-              if (failure != null) {
-                failed.accept(MetadataExceptions.unwrap(failure));
-              }
-            });
+        .whenComplete((unused, failure) -> {
+          if (failure != null) {
+            failed.accept(MetadataExceptions.unwrap(failure));
+          }
+        });
   }
 }

@@ -59,15 +59,13 @@ public final class ReplicaGrpcService extends ReplicaServiceGrpc.ReplicaServiceI
     try {
       new User(request.getUser(), false)
           .on(planner)
-          .execute(
-              () ->
-                  readIndex
-                      .compare(request)
-                      .thenAccept(
-                          response -> {
-                            follower.onNext(response);
-                            follower.onCompleted();
-                          }));
+          .execute(() ->
+              readIndex
+                  .compare(request)
+                  .thenAccept(response -> {
+                    follower.onNext(response);
+                    follower.onCompleted();
+                  }));
     } catch (RejectedExecutionException e) {
       follower.onError(
           Status.RESOURCE_EXHAUSTED

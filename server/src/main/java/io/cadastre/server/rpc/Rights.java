@@ -91,10 +91,9 @@ final class Rights {
         .flatMap(service -> service.getMethods().stream())
         .map(method -> method.getMethodDescriptor().getFullMethodName())
         .filter(method -> !BY_METHOD.containsKey(method))
-        .forEach(
-            method -> {
-              throw new IllegalStateException(method + " needs a row in " + Rights.class);
-            });
+        .forEach(method -> {
+          throw new IllegalStateException(method + " needs a row in " + Rights.class);
+        });
   }
 
   /** Null of a method that has no row; nobody may call it then. */

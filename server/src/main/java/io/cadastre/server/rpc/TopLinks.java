@@ -96,20 +96,18 @@ public final class TopLinks implements TopPeers {
             Math.min(TIMEOUT_MILLIS, request.getTimeoutMillis()),
             AdminServiceGrpc::newStub,
             (stub, answer) -> stub.getNodeInfo(NodeInfoRequest.getDefaultInstance(), answer));
-    return status.thenCompose(
-        info -> {
-          if (!info.getNode().equals(name) || !info.getGroupId().equals(groupId)) {
-            throw new MetadataException(
-                ErrorCode.UNAVAILABLE, "a different master listens at its address");
-          }
-          int left = (int) Math.max(1, TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime()));
-          return call(
-              name,
-              left,
-              MetadataServiceGrpc::newStub,
-              (stub, answer) ->
-                  stub.call(request.toBuilder().setTimeoutMillis(left).build(), answer));
-        });
+    return status.thenCompose(info -> {
+      if (!info.getNode().equals(name) || !info.getGroupId().equals(groupId)) {
+        throw new MetadataException(
+            ErrorCode.UNAVAILABLE, "a different master listens at its address");
+      }
+      int left = (int) Math.max(1, TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime()));
+      return call(
+          name,
+          left,
+          MetadataServiceGrpc::newStub,
+          (stub, answer) -> stub.call(request.toBuilder().setTimeoutMillis(left).build(), answer));
+    });
   }
 
   private <S extends AbstractStub<S>, T> CompletableFuture<T> call(
@@ -137,13 +135,12 @@ public final class TopLinks implements TopPeers {
     OneAnswer<T> answer = new OneAnswer<>();
     method.accept(
         newStub.apply(channel).withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS), answer);
-    return answer.handle(
-        (response, failure) -> {
-          channel.shutdownNow();
-          if (failure != null) {
-            throw StatusMapper.fromStatus(failure);
-          }
-          return response;
-        });
+    return answer.handle((response, failure) -> {
+      channel.shutdownNow();
+      if (failure != null) {
+        throw StatusMapper.fromStatus(failure);
+      }
+      return response;
+    });
   }
 }

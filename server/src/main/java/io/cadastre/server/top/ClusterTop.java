@@ -129,11 +129,10 @@ public final class ClusterTop {
     long now = System.nanoTime();
     return namespace
         .call(tasks, Caller.system(node), now, now + TASKS_TIMEOUT_NANOS)
-        .handle(
-            (response, failure) ->
-                failure == null
-                    ? withTasks(part, response.getTasks())
-                    : withoutTasks(part, MetadataExceptions.unwrap(failure)));
+        .handle((response, failure) ->
+            failure == null
+                ? withTasks(part, response.getTasks())
+                : withoutTasks(part, MetadataExceptions.unwrap(failure)));
   }
 
   private TopReport withTasks(TopReport.Builder part, TaskList tasks) {
@@ -159,14 +158,13 @@ public final class ClusterTop {
             .build();
     return peers
         .top(name, request)
-        .exceptionally(
-            failure ->
-                TopReport.newBuilder()
-                    .addMasters(
-                        TopMaster.newBuilder()
-                            .setNode(name)
-                            .setProblem(problem(MetadataExceptions.unwrap(failure))))
-                    .build());
+        .exceptionally(failure ->
+            TopReport.newBuilder()
+                .addMasters(
+                    TopMaster.newBuilder()
+                        .setNode(name)
+                        .setProblem(problem(MetadataExceptions.unwrap(failure))))
+                .build());
   }
 
   private static String problem(MetadataException error) {
@@ -188,12 +186,10 @@ public final class ClusterTop {
     return run(
             callers.isOperator(caller) ? User.ADMINISTRATION : caller.share(),
             () -> route(request, caller))
-        .whenComplete(
-            (unused, failure) -> {
-              String result =
-                  failure == null ? "OK" : MetadataExceptions.unwrap(failure).code().name();
-              audit.write(caller, CANCEL, subject(request), result, System.nanoTime() - start);
-            });
+        .whenComplete((unused, failure) -> {
+          String result = failure == null ? "OK" : MetadataExceptions.unwrap(failure).code().name();
+          audit.write(caller, CANCEL, subject(request), result, System.nanoTime() - start);
+        });
   }
 
   private static String subject(CancelCallRequest request) {
@@ -216,14 +212,12 @@ public final class ClusterTop {
     forwarded.setCaller(caller.forwarded());
     return peers
         .cancel(call.master(), forwarded.build())
-        .exceptionally(
-            failure -> {
-              MetadataException error = MetadataExceptions.unwrap(failure);
-              throw error.code() == ErrorCode.NOT_FOUND
-                      || error.code() == ErrorCode.PERMISSION_DENIED
-                  ? error
-                  : new MetadataException(
-                      error.code(), "The master " + call.master() + " " + problem(error));
-            });
+        .exceptionally(failure -> {
+          MetadataException error = MetadataExceptions.unwrap(failure);
+          throw error.code() == ErrorCode.NOT_FOUND || error.code() == ErrorCode.PERMISSION_DENIED
+              ? error
+              : new MetadataException(
+                  error.code(), "The master " + call.master() + " " + problem(error));
+        });
   }
 }

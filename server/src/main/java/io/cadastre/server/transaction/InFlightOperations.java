@@ -135,12 +135,11 @@ final class InFlightOperations {
     // An attempt that is over may still be registered: its callers can be notified first.
     Attempt running = byId.merge(id, fresh, (old, unused) -> old.isOver() ? fresh : old);
     if (running == fresh) {
-      fresh.outcome.whenComplete(
-          (applied, failure) -> {
-            if (fresh.isOver()) {
-              byId.remove(id, fresh);
-            }
-          });
+      fresh.outcome.whenComplete((applied, failure) -> {
+        if (fresh.isOver()) {
+          byId.remove(id, fresh);
+        }
+      });
     }
     return running;
   }
@@ -176,15 +175,14 @@ final class InFlightOperations {
     CompletableFuture<Applied> answer = entry.answer;
     waiting.add(entry);
     atLatest(wakeNanos);
-    attempt.outcome.whenComplete(
-        (applied, failure) -> {
-          waiting.remove(entry);
-          if (failure == null) {
-            answer.complete(applied);
-          } else {
-            answer.completeExceptionally(failure);
-          }
-        });
+    attempt.outcome.whenComplete((applied, failure) -> {
+      waiting.remove(entry);
+      if (failure == null) {
+        answer.complete(applied);
+      } else {
+        answer.completeExceptionally(failure);
+      }
+    });
     if (closed) {
       expire(entry);
     }

@@ -46,21 +46,20 @@ public final class IntentJournal {
             .addAllRecords(actual.records())
             .addRecords(Records.closeIntent(intent.getClient(), intent.getSequence()));
     end(leadership, effect.build(), intent.getEffect())
-        .whenComplete(
-            (index, failure) -> {
-              if (failure == null) {
-                leadership
-                    .intents()
-                    .settled(
-                        settled,
-                        new Applied(
-                            StoredAnswers.done(effect.getAnswer()),
-                            index,
-                            leadership.term(),
-                            actual.belowMarkers()));
-              }
-              // Otherwise the term has ended, which has released its locks and failed its callers.
-            });
+        .whenComplete((index, failure) -> {
+          if (failure == null) {
+            leadership
+                .intents()
+                .settled(
+                    settled,
+                    new Applied(
+                        StoredAnswers.done(effect.getAnswer()),
+                        index,
+                        leadership.term(),
+                        actual.belowMarkers()));
+          }
+          // Otherwise the term has ended, which has released its locks and failed its callers.
+        });
   }
 
   /**
@@ -86,12 +85,11 @@ public final class IntentJournal {
     }
     PlannedOperation close = closing.build();
     end(leadership, close, close)
-        .whenComplete(
-            (index, failure) -> {
-              if (failure == null) {
-                leadership.intents().settledAsFailed(settled, index, answer);
-              }
-            });
+        .whenComplete((index, failure) -> {
+          if (failure == null) {
+            leadership.intents().settledAsFailed(settled, index, answer);
+          }
+        });
   }
 
   /**

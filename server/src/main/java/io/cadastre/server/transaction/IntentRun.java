@@ -227,17 +227,16 @@ final class IntentRun {
     tools
         .journal()
         .end(leadership, Transactions.planned(call, records, planned.done()), intent.getEffect())
-        .whenComplete(
-            (index, failure) -> {
-              if (failure != null) {
-                outcome.unknown(MetadataExceptions.unwrap(failure));
-              } else if (tools.failpoints().isSet(Failpoints.Point.EFFECT_APPLIED)) {
-                // Not on the apply thread, which a test must not hold up.
-                onStoreThread(() -> applied(index, effect));
-              } else {
-                applied(index, effect);
-              }
-            });
+        .whenComplete((index, failure) -> {
+          if (failure != null) {
+            outcome.unknown(MetadataExceptions.unwrap(failure));
+          } else if (tools.failpoints().isSet(Failpoints.Point.EFFECT_APPLIED)) {
+            // Not on the apply thread, which a test must not hold up.
+            onStoreThread(() -> applied(index, effect));
+          } else {
+            applied(index, effect);
+          }
+        });
   }
 
   private void applied(long index, Concluded effect) {
@@ -255,18 +254,17 @@ final class IntentRun {
     tools
         .journal()
         .end(leadership, close, close)
-        .whenComplete(
-            (index, failure) -> {
-              if (failure != null) {
-                outcome.unknown(MetadataExceptions.unwrap(failure));
-                return;
-              }
-              leadership.intents().endedWithoutEffect(intent, index);
-              outcome.failed(
-                  error.code() == ErrorCode.OUTCOME_UNKNOWN
-                      ? new MetadataException(ErrorCode.UNAVAILABLE, error.getMessage())
-                      : error);
-            });
+        .whenComplete((index, failure) -> {
+          if (failure != null) {
+            outcome.unknown(MetadataExceptions.unwrap(failure));
+            return;
+          }
+          leadership.intents().endedWithoutEffect(intent, index);
+          outcome.failed(
+              error.code() == ErrorCode.OUTCOME_UNKNOWN
+                  ? new MetadataException(ErrorCode.UNAVAILABLE, error.getMessage())
+                  : error);
+        });
   }
 
   private void unknown(String reason, long patientUntilNanos) {

@@ -53,11 +53,10 @@ public final class LateRequests {
   public void inherit(AppliedView view, long quietNanos) {
     OpenIntents.rows(view).stream()
         .filter(LateRequests::isGuard)
-        .forEach(
-            row -> {
-              lastSequence.accumulateAndGet(row.getSequence(), Math::max);
-              add(row, OperationId.getDefaultInstance(), () -> quietNanos);
-            });
+        .forEach(row -> {
+          lastSequence.accumulateAndGet(row.getSequence(), Math::max);
+          add(row, OperationId.getDefaultInstance(), () -> quietNanos);
+        });
   }
 
   /**

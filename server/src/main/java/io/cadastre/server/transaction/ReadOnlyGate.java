@@ -66,12 +66,11 @@ public final class ReadOnlyGate {
     // Checked twice, so that a stream of refused changes does not keep the count above zero.
     check();
     running.incrementAndGet();
-    attempt.outcome.whenComplete(
-        (applied, failure) -> {
-          if (attempt.isOver()) {
-            running.decrementAndGet();
-          }
-        });
+    attempt.outcome.whenComplete((applied, failure) -> {
+      if (attempt.isOver()) {
+        running.decrementAndGet();
+      }
+    });
     check();
   }
 

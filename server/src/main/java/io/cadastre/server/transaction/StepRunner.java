@@ -107,21 +107,20 @@ public final class StepRunner {
                 .addAllRecords(records)
                 .addRecords(Records.of(update))
                 .build())
-        .whenComplete(
-            (index, failure) -> {
-              if (failure != null) {
-                // The term has ended, and has released its locks and callers.
-                steps.release();
-                return;
-              }
-              stepped.stepEnded(progress, "", leadership.clock().millis());
-              unsettled.advanced(stepped.text());
-              try {
-                stores.execute(intent.getMountId(), user, this::step);
-              } catch (MetadataException e) {
-                pause(e.getMessage());
-              }
-            });
+        .whenComplete((index, failure) -> {
+          if (failure != null) {
+            // The term has ended, and has released its locks and callers.
+            steps.release();
+            return;
+          }
+          stepped.stepEnded(progress, "", leadership.clock().millis());
+          unsettled.advanced(stepped.text());
+          try {
+            stores.execute(intent.getMountId(), user, this::step);
+          } catch (MetadataException e) {
+            pause(e.getMessage());
+          }
+        });
   }
 
   /**
@@ -155,22 +154,19 @@ public final class StepRunner {
     PlannedOperation close = closing.build();
     journal
         .end(leadership, close, error == null ? intent.getEffect() : close)
-        .whenComplete(
-            (index, failure) -> {
-              if (failure != null) {
-                // The term has ended, and has released its locks and callers.
-                return;
-              }
-              if (journal.failpoints().isSet(Failpoints.Point.EFFECT_APPLIED)) {
-                // Not on the apply thread, which a test must not hold up.
-                stores.execute(
-                    intent.getMountId(),
-                    user,
-                    () -> ended(index, close.getAnswer(), effect, error));
-              } else {
-                ended(index, close.getAnswer(), effect, error);
-              }
-            });
+        .whenComplete((index, failure) -> {
+          if (failure != null) {
+            // The term has ended, and has released its locks and callers.
+            return;
+          }
+          if (journal.failpoints().isSet(Failpoints.Point.EFFECT_APPLIED)) {
+            // Not on the apply thread, which a test must not hold up.
+            stores.execute(
+                intent.getMountId(), user, () -> ended(index, close.getAnswer(), effect, error));
+          } else {
+            ended(index, close.getAnswer(), effect, error);
+          }
+        });
   }
 
   private boolean isFinal(MetadataException error) {

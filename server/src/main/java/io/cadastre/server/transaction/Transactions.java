@@ -89,14 +89,12 @@ public final class Transactions {
       Operation operation,
       Function<MetadataException, CompletableFuture<Boolean>> sync) {
     return attempt(leadership, call, operation)
-        .exceptionallyCompose(
-            failure ->
-                sync.apply(MetadataExceptions.unwrap(failure))
-                    .thenCompose(
-                        again ->
-                            again
-                                ? attempts(leadership, call, operation, sync)
-                                : CompletableFuture.failedFuture(failure)));
+        .exceptionallyCompose(failure ->
+            sync.apply(MetadataExceptions.unwrap(failure))
+                .thenCompose(again ->
+                    again
+                        ? attempts(leadership, call, operation, sync)
+                        : CompletableFuture.failedFuture(failure)));
   }
 
   /**
@@ -118,24 +116,21 @@ public final class Transactions {
   private CompletableFuture<Applied> settle(
       Leadership leadership, CallContext call, CompletableFuture<Applied> outcome) {
     return outcome
-        .handle(
-            (applied, failure) -> {
-              Optional<Done> unstored =
-                  call.onlyAttempt() || !storesAnswers
-                      ? Optional.empty()
-                      : unstored(applied, failure);
-              if (unstored.isPresent()) {
-                return settle(
-                    leadership,
-                    call,
-                    attempt(leadership, call, new AnswerOnlyOperation(call, unstored.get())));
-              }
-              if (failure == null && applied.done().hasStoredError()) {
-                return CompletableFuture.<Applied>failedFuture(
-                    ErrorInfos.toException(applied.done().getStoredError()));
-              }
-              return outcome;
-            })
+        .handle((applied, failure) -> {
+          Optional<Done> unstored =
+              call.onlyAttempt() || !storesAnswers ? Optional.empty() : unstored(applied, failure);
+          if (unstored.isPresent()) {
+            return settle(
+                leadership,
+                call,
+                attempt(leadership, call, new AnswerOnlyOperation(call, unstored.get())));
+          }
+          if (failure == null && applied.done().hasStoredError()) {
+            return CompletableFuture.<Applied>failedFuture(
+                ErrorInfos.toException(applied.done().getStoredError()));
+          }
+          return outcome;
+        })
         .thenCompose(Function.identity());
   }
 
@@ -333,12 +328,11 @@ public final class Transactions {
               leadership, inspection, call.caller().share(), inspections, attempt.outcome::isDone);
       attempt.inspection = run;
       run.start()
-          .whenComplete(
-              (unused, failure) -> {
-                attempt.inspection = null;
-                CallContext extended = call.extendedBy(System.nanoTime() - startNanos);
-                new Run(leadership, extended, operation, attempt).inspected(failure, tries);
-              });
+          .whenComplete((unused, failure) -> {
+            attempt.inspection = null;
+            CallContext extended = call.extendedBy(System.nanoTime() - startNanos);
+            new Run(leadership, extended, operation, attempt).inspected(failure, tries);
+          });
     }
 
     private void inspected(Throwable failure, int tries) {
@@ -367,14 +361,13 @@ public final class Transactions {
     private void throughStore(StoreChange change, LockedPaths held) {
       storeChanges
           .run(leadership, call, change, held)
-          .whenComplete(
-              (applied, failure) -> {
-                if (failure == null) {
-                  attempt.outcome.complete(applied);
-                } else {
-                  observed(MetadataExceptions.unwrap(failure));
-                }
-              });
+          .whenComplete((applied, failure) -> {
+            if (failure == null) {
+              attempt.outcome.complete(applied);
+            } else {
+              observed(MetadataExceptions.unwrap(failure));
+            }
+          });
     }
 
     /**
@@ -382,14 +375,13 @@ public final class Transactions {
      */
     private void answer(Applied applied) {
       gate.pass(leadership, call.deadlineNanos())
-          .whenComplete(
-              (unused, failure) -> {
-                if (failure == null) {
-                  attempt.outcome.complete(applied);
-                } else {
-                  failed(MetadataExceptions.unwrap(failure));
-                }
-              });
+          .whenComplete((unused, failure) -> {
+            if (failure == null) {
+              attempt.outcome.complete(applied);
+            } else {
+              failed(MetadataExceptions.unwrap(failure));
+            }
+          });
     }
 
     /** A refusal also reveals the namespace's state, so a deposed leader must not return it. */
@@ -399,9 +391,8 @@ public final class Transactions {
         return;
       }
       gate.pass(leadership, call.deadlineNanos())
-          .whenComplete(
-              (unused, failure) ->
-                  failed(failure == null ? refusal : MetadataExceptions.unwrap(failure)));
+          .whenComplete((unused, failure) ->
+              failed(failure == null ? refusal : MetadataExceptions.unwrap(failure)));
     }
 
     private void defect(Throwable e) {

@@ -29,10 +29,9 @@ public final class InMemoryGroup {
 
   /** A group of one member, which sends no messages. */
   public static InMemoryGroup ofOne() {
-    return new InMemoryGroup(
-        (from, to, delivery) -> {
-          throw new IllegalStateException("This group has only one member, not " + to);
-        });
+    return new InMemoryGroup((from, to, delivery) -> {
+      throw new IllegalStateException("This group has only one member, not " + to);
+    });
   }
 
   public boolean hasLog(Path directory) {

@@ -306,10 +306,9 @@ final class InMemoryJournal implements JournalMember {
   public List<FollowerProgress> followers() {
     return lease.contacts().stream()
         .filter(contact -> leadingTerm() != 0)
-        .map(
-            contact ->
-                new FollowerProgress(
-                    contact.raftId(), contact.matchIndex(), false, contact.lastContactMillis()))
+        .map(contact ->
+            new FollowerProgress(
+                contact.raftId(), contact.matchIndex(), false, contact.lastContactMillis()))
         .toList();
   }
 

@@ -161,10 +161,12 @@ class CallActivityTest {
         .containsExactlyInAnyOrder(
             """
             {"operation":"get_status","millis":3000,"user":"ann","address":"10.0.0.1:1",\
-            "path":"/7","result":"OK","slowCalls":1000}""",
+            "path":"/7","result":"OK","slowCalls":1000}\
+            """,
             """
             {"operation":"rename","millis":2000,"user":"a\\nb","address":"10.0.0.2:1",\
-            "path":"/\\u001b","result":"LOCK_TIMEOUT","slowCalls":1}""");
+            "path":"/\\u001b","result":"LOCK_TIMEOUT","slowCalls":1}\
+            """);
   }
 
   @Test

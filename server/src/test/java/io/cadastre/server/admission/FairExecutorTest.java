@@ -101,10 +101,9 @@ class FairExecutorTest {
   @Test
   void aTaskThatFailsDoesNotCostAThread() {
     FairExecutor pool = new FairExecutor(threads::add, 1, 1, 100);
-    pool.execute(
-        () -> {
-          throw new StackOverflowError();
-        });
+    pool.execute(() -> {
+      throw new StackOverflowError();
+    });
     submit(pool, "next");
 
     assertThatThrownBy(this::runAll).isInstanceOf(StackOverflowError.class);

@@ -45,12 +45,11 @@ class LogArchiverTest {
       MetadataClient client = master.client();
       client.createDirectory("/first");
       AtomicInteger changes = new AtomicInteger();
-      store.beforeEachRequest(
-          (request, path) -> {
-            if (request.equals("create") && changes.get() < 10) {
-              client.createDirectory("/during-put-" + changes.incrementAndGet());
-            }
-          });
+      store.beforeEachRequest((request, path) -> {
+        if (request.equals("create") && changes.get() < 10) {
+          client.createDirectory("/during-put-" + changes.incrementAndGet());
+        }
+      });
       LogArchive archive = new LogArchive(new DirectoryFiles(root), group + "/");
 
       for (int round = 1; round <= 3; round++) {
@@ -110,13 +109,12 @@ class LogArchiverTest {
       first.runOnce(master.leadership());
       long hole = archive.newest().orElseThrow().last() + 1;
       grow(master, 5);
-      store.beforeEachRequest(
-          (request, path) -> {
-            if (request.equals("create") && path.contains(String.format("/%016d-", hole))) {
-              await().until(() -> archive.newest().orElseThrow().first() > hole);
-              throw new UfsException(UfsException.Kind.UNAVAILABLE, "503");
-            }
-          });
+      store.beforeEachRequest((request, path) -> {
+        if (request.equals("create") && path.contains(String.format("/%016d-", hole))) {
+          await().until(() -> archive.newest().orElseThrow().first() > hole);
+          throw new UfsException(UfsException.Kind.UNAVAILABLE, "503");
+        }
+      });
 
       first.runOnce(master.leadership());
       assertThat(archive.newest().orElseThrow().first()).isGreaterThan(hole);

@@ -61,11 +61,8 @@ class RepositoryDamageTest {
     cluster = NodeIdentity.read(master.directory().resolve("data")).clusterId().toString();
     awaitRestorable();
     await()
-        .until(
-            () ->
-                master
-                    .http("/metrics")
-                    .matches("(?s).*\ncadastre_backup_confirmed_seconds [1-9].*"));
+        .until(() ->
+            master.http("/metrics").matches("(?s).*\ncadastre_backup_confirmed_seconds [1-9].*"));
     awaitRestorable();
   }
 
@@ -199,11 +196,10 @@ class RepositoryDamageTest {
 
   /** Replaces the repository in one step, as a mount or an unmount does. */
   private void swap(Path replacement, String keptAs) throws IOException {
-    store.pause(
-        () -> {
-          Files.move(root, directory.resolve(keptAs));
-          Files.move(replacement, root);
-        });
+    store.pause(() -> {
+      Files.move(root, directory.resolve(keptAs));
+      Files.move(replacement, root);
+    });
   }
 
   @ParameterizedTest
@@ -246,14 +242,13 @@ class RepositoryDamageTest {
   @Test
   void anEarlierSnapshotOfTheRepositoryGetsABackup() throws IOException {
     Path snapshot = directory.resolve("snapshot");
-    store.pause(
-        () -> {
-          for (Path file : files(root, any -> true)) {
-            Path copy = snapshot.resolve(root.relativize(file));
-            Files.createDirectories(copy.getParent());
-            Files.copy(file, copy);
-          }
-        });
+    store.pause(() -> {
+      for (Path file : files(root, any -> true)) {
+        Path copy = snapshot.resolve(root.relativize(file));
+        Files.createDirectories(copy.getParent());
+        Files.copy(file, copy);
+      }
+    });
     awaitRestorable();
     swap(snapshot, "later");
     awaitHealthy();

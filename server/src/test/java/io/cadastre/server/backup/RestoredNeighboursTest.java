@@ -186,13 +186,12 @@ class RestoredNeighboursTest {
     original.stop();
     AtomicBoolean failed = new AtomicBoolean();
     ObservedRepository store = new ObservedRepository();
-    store.beforeEachRequest(
-        (request, path) -> {
-          if (request.equals("list") && path.endsWith("/log")) {
-            failed.set(true);
-            throw new UfsException(UfsException.Kind.UNKNOWN, "503 SlowDown");
-          }
-        });
+    store.beforeEachRequest((request, path) -> {
+      if (request.equals("list") && path.endsWith("/log")) {
+        failed.set(true);
+        throw new UfsException(UfsException.Kind.UNKNOWN, "503 SlowDown");
+      }
+    });
     try (TestMaster master =
         TestMaster.in(original.directory(), store.stores())
             .with("cadastre.cluster.members", original.place())

@@ -181,15 +181,14 @@ class BadMembersTest extends RunningMaster {
             PlantedBug.NONE);
     try {
       await()
-          .untilAsserted(
-              () ->
-                  shell
-                      .run("quorum", "add", place, "--yes", "--timeout", "3s")
-                      .refuses(
-                          UNAVAILABLE,
-                          "no progress",
-                          "No master serves a checkpoint to m2 (gone: ",
-                          "must list all current masters"));
+          .untilAsserted(() ->
+              shell
+                  .run("quorum", "add", place, "--yes", "--timeout", "3s")
+                  .refuses(
+                      UNAVAILABLE,
+                      "no progress",
+                      "No master serves a checkpoint to m2 (gone: ",
+                      "must list all current masters"));
     } finally {
       joining.kill();
     }

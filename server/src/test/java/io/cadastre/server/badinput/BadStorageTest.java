@@ -446,14 +446,13 @@ class BadStorageTest {
   private void awaitStart(MasterProgram.Running running) {
     MetadataClient probe = client.withRetries(false).withTimeout(Duration.ofSeconds(5));
     await()
-        .untilAsserted(
-            () -> {
-              try {
-                assertThat(running.ended() || probe.exists("/").value()).isTrue();
-              } catch (MetadataException e) {
-                throw new AssertionError(e + "; the master has printed: " + running.said(), e);
-              }
-            });
+        .untilAsserted(() -> {
+          try {
+            assertThat(running.ended() || probe.exists("/").value()).isTrue();
+          } catch (MetadataException e) {
+            throw new AssertionError(e + "; the master has printed: " + running.said(), e);
+          }
+        });
   }
 
   /** Covers a missing segment in the middle. The error says that the log has a gap. */

@@ -50,14 +50,13 @@ class BadStoreTest {
     Trees.mode(file, "rw-r--r--");
     running = nobody.start("--conf", file.toString());
     await()
-        .until(
-            () -> {
-              try {
-                return addresses.client().withRetries(false).exists("/").value();
-              } catch (MetadataException e) {
-                return false;
-              }
-            });
+        .until(() -> {
+          try {
+            return addresses.client().withRetries(false).exists("/").value();
+          } catch (MetadataException e) {
+            return false;
+          }
+        });
   }
 
   @AfterAll

@@ -49,11 +49,10 @@ class NoMasterAnswersTest {
     Shell shell = shell("127.0.0.1:" + ports.get(0) + ",127.0.0.1:" + ports.get(1));
     List<CompletableFuture<Void>> commands =
         Stream.of("fs ls /", "quorum info", "report")
-            .map(
-                command ->
-                    CompletableFuture.runAsync(
-                        () -> isGivenUp(shell, command, ports.get(0)),
-                        work -> new Thread(work).start()))
+            .map(command ->
+                CompletableFuture.runAsync(
+                    () -> isGivenUp(shell, command, ports.get(0)),
+                    work -> new Thread(work).start()))
             .toList();
     commands.forEach(CompletableFuture::join);
   }

@@ -112,10 +112,9 @@ class MountStateTest {
     String tag =
         get("/v1/list?path=/lake/big", "Accept", "*/*").headers().firstValue("ETag").orElseThrow();
     assertThat(
-            savedBy(
-                () ->
-                    assertThat(get("/v1/list?path=/lake/big", "If-None-Match", tag).statusCode())
-                        .isEqualTo(304)))
+            savedBy(() ->
+                assertThat(get("/v1/list?path=/lake/big", "If-None-Match", tag).statusCode())
+                    .isEqualTo(304)))
         .isEqualTo(3);
 
     client.feeds().create("/lake", FeedOptions.DEFAULT);
@@ -209,13 +208,12 @@ class MountStateTest {
             "more than with the bare store")
         .doesNotContain("loaded so far", "would have saved");
     await()
-        .untilAsserted(
-            () ->
-                assertThat(master.http("/metrics"))
-                    .contains(
-                        "cadastre_mount_files{mount=\"/lake\"} 2540",
-                        "cadastre_mount_sync_sources{mount=\"/lake\"} 2",
-                        "cadastre_mount_saved_requests_total{mount=\"/lake\"} 1"));
+        .untilAsserted(() ->
+            assertThat(master.http("/metrics"))
+                .contains(
+                    "cadastre_mount_files{mount=\"/lake\"} 2540",
+                    "cadastre_mount_sync_sources{mount=\"/lake\"} 2",
+                    "cadastre_mount_saved_requests_total{mount=\"/lake\"} 1"));
 
     client.unmount("/lake");
     await().until(() -> !master.http("/metrics").contains("cadastre_mount_"));
@@ -239,10 +237,9 @@ class MountStateTest {
     client.setPolicy("/lake", Map.of(SCHEDULE, "1s"));
 
     await()
-        .untilAsserted(
-            () ->
-                assertThat(shell.run("health", "--json").succeeds().out())
-                    .contains("MOUNT_WASTEFUL", "/lake", "a sync schedule. Lengthen it"));
+        .untilAsserted(() ->
+            assertThat(shell.run("health", "--json").succeeds().out())
+                .contains("MOUNT_WASTEFUL", "/lake", "a sync schedule. Lengthen it"));
     assertThat(state(0).getBalance().getWarning()).contains("a sync schedule");
 
     // The schedule keeps running.

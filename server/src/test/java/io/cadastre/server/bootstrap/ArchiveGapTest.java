@@ -53,10 +53,8 @@ class ArchiveGapTest {
 
       long last = client.createDirectory("/e").served().stateIndex();
       await()
-          .until(
-              () ->
-                  RecoveryWindow.of(repository).stream()
-                      .anyMatch(window -> window.toIndex() >= last));
+          .until(() ->
+              RecoveryWindow.of(repository).stream().anyMatch(window -> window.toIndex() >= last));
       List<RecoveryWindow> windows = RecoveryWindow.of(repository);
       assertThat(windows).hasSize(2);
       assertThat(RestorePlan.find(repository, "", RestorePoint.END).stateIndex())

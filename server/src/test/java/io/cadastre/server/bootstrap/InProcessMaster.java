@@ -92,11 +92,10 @@ public final class InProcessMaster {
     Configuration configuration = ConfigurationLoader.load(ConfigScope.MASTER, settings);
     AtomicReference<DirectoryCache> cache = new AtomicReference<>();
     MasterParts observed =
-        parts.withDirectoryCache(
-            (most, blocks) -> {
-              cache.set(parts.directoryCache().apply(most, blocks));
-              return cache.get();
-            });
+        parts.withDirectoryCache((most, blocks) -> {
+          cache.set(parts.directoryCache().apply(most, blocks));
+          return cache.get();
+        });
     MasterLifecycle lifecycle =
         new MasterLifecycle(
             () ->

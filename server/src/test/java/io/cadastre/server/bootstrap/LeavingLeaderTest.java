@@ -24,14 +24,13 @@ class LeavingLeaderTest {
     try (MasterCluster cluster = new MasterCluster(directory);
         MetadataClient client = cluster.client()) {
       CompletableFuture<Integer> writer =
-          CompletableFuture.supplyAsync(
-              () -> {
-                int written = 0;
-                while (!over.get()) {
-                  client.createDirectory("/d" + written++);
-                }
-                return written;
-              });
+          CompletableFuture.supplyAsync(() -> {
+            int written = 0;
+            while (!over.get()) {
+              client.createDirectory("/d" + written++);
+            }
+            return written;
+          });
       boolean handedOver = false;
       for (int i = 0; i < TRIES && !handedOver; i++) {
         cluster.startAll();

@@ -40,13 +40,12 @@ class LibraryLogsTest {
   void aClientThatLeavesWithAnUnreadResponseIsNoWarning() throws IOException {
     CompletableFuture<LogRecord> warning = new CompletableFuture<>();
     Logger logger = Logger.getLogger(HANDLER);
-    logger.setFilter(
-        entry -> {
-          if (entry.getLevel().equals(Level.WARNING)) {
-            warning.complete(entry);
-          }
-          return false;
-        });
+    logger.setFilter(entry -> {
+      if (entry.getLevel().equals(Level.WARNING)) {
+        warning.complete(entry);
+      }
+      return false;
+    });
     Server server =
         NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
             .directExecutor()

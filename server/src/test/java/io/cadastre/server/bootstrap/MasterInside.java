@@ -57,12 +57,10 @@ public final class MasterInside {
 
   /** Makes a master halt if a block that it lists differs from the rows of the same view. */
   static MasterParts checkingBlocks(MasterParts parts, FatalHandler fatal) {
-    return parts.withDirectoryCache(
-        (most, blocks) ->
-            parts
-                .directoryCache()
-                .apply(
-                    most, new CheckedBlocks(blocks, difference -> fatal.halt(difference, null))));
+    return parts.withDirectoryCache((most, blocks) ->
+        parts
+            .directoryCache()
+            .apply(most, new CheckedBlocks(blocks, difference -> fatal.halt(difference, null))));
   }
 
   /** Closes it without waiting for calls in progress. */

@@ -20,20 +20,17 @@ public enum PlantedBug {
   /** A caller who stops waiting takes the locks of its operation along. */
   LOCKS_FREED_AT_DEADLINE(() -> MasterParts.DEFAULT.withLockTables(ImpatientLocks::new)),
   /** The cache of directories keeps what was read before a change and inserted after it. */
-  STALE_CACHE_ENTRY(
-      () ->
-          MasterParts.DEFAULT.withDirectoryCache(
-              (most, blocks) -> LateInsertions.cache(most, blocks, 1))),
+  STALE_CACHE_ENTRY(() ->
+      MasterParts.DEFAULT.withDirectoryCache(
+          (most, blocks) -> LateInsertions.cache(most, blocks, 1))),
   /** The cache of sync marks and invalidations keeps a directory's state after it has changed. */
-  STALE_FRESHNESS(
-      () ->
-          MasterParts.DEFAULT.withDirectoryCache(
-              (most, blocks) -> LateInsertions.facts(most, blocks, 1))),
+  STALE_FRESHNESS(() ->
+      MasterParts.DEFAULT.withDirectoryCache(
+          (most, blocks) -> LateInsertions.facts(most, blocks, 1))),
   /** A cached block stays valid when the attributes of one of its entries change. */
-  STALE_BLOCK(
-      () ->
-          MasterParts.DEFAULT.withDirectoryCache(
-              (most, blocks) -> new DirectoryCache(most, CheckedBlocks.stale()))),
+  STALE_BLOCK(() ->
+      MasterParts.DEFAULT.withDirectoryCache(
+          (most, blocks) -> new DirectoryCache(most, CheckedBlocks.stale()))),
   /** A refusal is not journaled, so a delayed attempt of the same call is planned again. */
   LATE_ATTEMPT("cadastre.test.failpoints", "store-answer=skip"),
   /** A leader serves reads without a lease. */

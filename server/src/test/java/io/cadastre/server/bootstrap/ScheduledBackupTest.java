@@ -30,12 +30,11 @@ class ScheduledBackupTest {
 
   private static void awaitConfirmed(Repository repository, int count) {
     await()
-        .until(
-            () ->
-                repository.backups().stream()
-                        .filter(backup -> backup.state() == Backup.State.CONFIRMED)
-                        .count()
-                    >= count);
+        .until(() ->
+            repository.backups().stream()
+                    .filter(backup -> backup.state() == Backup.State.CONFIRMED)
+                    .count()
+                >= count);
   }
 
   /** Changes the namespace, and has the masters hash it now and then. */
@@ -58,10 +57,8 @@ class ScheduledBackupTest {
     Repository repository = new Repository(new DirectoryFiles(place));
     long last = live.get(live.size() - 1).getIndex();
     await()
-        .until(
-            () ->
-                RecoveryWindow.of(repository).stream()
-                    .anyMatch(window -> window.toIndex() >= last));
+        .until(() ->
+            RecoveryWindow.of(repository).stream().anyMatch(window -> window.toIndex() >= last));
     JournalRestore restore = new JournalRestore(place, Progress.NONE);
     for (CheckStateResult moment : live) {
       Path storage = directory.resolve("at-" + moment.getIndex());

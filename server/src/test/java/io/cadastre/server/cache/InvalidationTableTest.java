@@ -19,16 +19,15 @@ class InvalidationTableTest {
     CountDownLatch checked = new CountDownLatch(1);
     CountDownLatch goOn = new CountDownLatch(1);
     Thread reader =
-        new Thread(
-            () ->
-                table.insert(
-                    1,
-                    10,
-                    () -> {
-                      checked.countDown();
-                      awaitUninterruptibly(goOn);
-                      done.add("inserted");
-                    }));
+        new Thread(() ->
+            table.insert(
+                1,
+                10,
+                () -> {
+                  checked.countDown();
+                  awaitUninterruptibly(goOn);
+                  done.add("inserted");
+                }));
     reader.start();
     checked.await();
     Thread applier = new Thread(() -> table.invalidate(1, 11, () -> done.add("removed")));
@@ -49,16 +48,15 @@ class InvalidationTableTest {
     CountDownLatch noted = new CountDownLatch(1);
     CountDownLatch goOn = new CountDownLatch(1);
     Thread applier =
-        new Thread(
-            () ->
-                table.invalidate(
-                    1,
-                    11,
-                    () -> {
-                      noted.countDown();
-                      awaitUninterruptibly(goOn);
-                      done.add("removed");
-                    }));
+        new Thread(() ->
+            table.invalidate(
+                1,
+                11,
+                () -> {
+                  noted.countDown();
+                  awaitUninterruptibly(goOn);
+                  done.add("removed");
+                }));
     applier.start();
     noted.await();
     Thread reader = new Thread(() -> table.insert(1, 10, () -> done.add("stale")));

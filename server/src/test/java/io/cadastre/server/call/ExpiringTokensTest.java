@@ -66,11 +66,10 @@ class ExpiringTokensTest {
     assertThat(gauge()).isEqualTo(Duration.ofDays(10).toSeconds());
     assertThat(monitor.warnings())
         .singleElement()
-        .satisfies(
-            warning -> {
-              assertThat(warning.code()).isEqualTo(WarningCode.TOKEN_EXPIRING);
-              assertThat(warning.text()).contains("10 days").doesNotContain("etl", secret.id());
-            });
+        .satisfies(warning -> {
+          assertThat(warning.code()).isEqualTo(WarningCode.TOKEN_EXPIRING);
+          assertThat(warning.text()).contains("10 days").doesNotContain("etl", secret.id());
+        });
 
     table = TokenTable.EMPTY;
     assertThat(monitor.warnings()).isEmpty();

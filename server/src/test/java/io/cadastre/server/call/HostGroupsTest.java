@@ -103,10 +103,9 @@ class HostGroupsTest {
   @Test
   void aFullQueueLeavesNothingToWaitFor() {
     HostGroups groups =
-        groups(
-            task -> {
-              throw new RejectedExecutionException();
-            });
+        groups(task -> {
+          throw new RejectedExecutionException();
+        });
     assertBusy(groups);
     assertThat(groups.lookup("bob")).isEmpty();
   }

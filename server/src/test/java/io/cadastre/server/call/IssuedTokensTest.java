@@ -109,14 +109,13 @@ class IssuedTokensTest {
   private void awaitTaken(String token) {
     await()
         .pollInterval(Duration.ofMillis(5))
-        .until(
-            () -> {
-              MetadataException refusal = refusal(token);
-              assertThat(refusal == null || refusal.code() == ErrorCode.UNAVAILABLE)
-                  .as("%s", refusal)
-                  .isTrue();
-              return refusal == null;
-            });
+        .until(() -> {
+          MetadataException refusal = refusal(token);
+          assertThat(refusal == null || refusal.code() == ErrorCode.UNAVAILABLE)
+              .as("%s", refusal)
+              .isTrue();
+          return refusal == null;
+        });
   }
 
   /** As a client finds out that sends again what is UNAVAILABLE. */

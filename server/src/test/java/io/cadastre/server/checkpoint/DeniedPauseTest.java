@@ -14,13 +14,11 @@ class DeniedPauseTest {
 
   private void failEverySecond(int duration, ErrorCode code) {
     for (int i = 0; i < duration; i++, seconds++) {
-      assertThatThrownBy(
-              () ->
-                  pause.call(
-                      () -> {
-                        sent++;
-                        throw new MetadataException(code, "refused");
-                      }))
+      assertThatThrownBy(() ->
+              pause.call(() -> {
+                sent++;
+                throw new MetadataException(code, "refused");
+              }))
           .hasMessageContaining("refused");
     }
   }

@@ -87,12 +87,11 @@ class MemberBehindTheLogTest {
     // Slowly from here on: the others check their logs only once a second.
     await()
         .pollInterval(Duration.ofMillis(100))
-        .until(
-            () -> {
-              write(client, 1);
-              return IntStream.range(0, MasterCluster.SIZE)
-                  .allMatch(i -> i == away || cluster.master(i).logStart() > had + 1);
-            });
+        .until(() -> {
+          write(client, 1);
+          return IntStream.range(0, MasterCluster.SIZE)
+              .allMatch(i -> i == away || cluster.master(i).logStart() > had + 1);
+        });
     return away;
   }
 

@@ -127,14 +127,12 @@ class CheckMountTest {
   void aReadOnlyClusterWaitsForTestWritesAndThenRefusesThem() {
     Gate gate = store.faults().on(StoreOperation.RENAME).times(1).pause();
     CompletableFuture<?> running =
-        CompletableFuture.supplyAsync(
-            () ->
-                master
-                    .client()
-                    .checkMount(
-                        MountCheckRequest.ofStore(
-                                store.uri(), MountOptions.DEFAULT.withWritable(true))
-                            .withTestWrites(true)));
+        CompletableFuture.supplyAsync(() ->
+            master
+                .client()
+                .checkMount(
+                    MountCheckRequest.ofStore(store.uri(), MountOptions.DEFAULT.withWritable(true))
+                        .withTestWrites(true)));
     gate.awaitArrival();
     try {
       master.client().readOnly().turnOn("test", finishing -> gate.release());

@@ -144,24 +144,20 @@ class MountFreshnessCommandsTest {
 
   private void awaitEvents(String path, String state) {
     await()
-        .until(
-            () ->
-                client.listMounts().value().getMountsList().stream()
-                    .anyMatch(
-                        mount ->
-                            mount.getPath().equals(path)
-                                && mount.getEvents().getState().equals(state)));
+        .until(() ->
+            client.listMounts().value().getMountsList().stream()
+                .anyMatch(mount ->
+                    mount.getPath().equals(path) && mount.getEvents().getState().equals(state)));
   }
 
   /** The reasons of the predicted changes, by mount. */
   private Map<String, String> predicted() {
     Map<String, String> reasons = new TreeMap<>();
     UpgradedMounts.of(client)
-        .forEach(
-            change ->
-                reasons.put(
-                    change.mount().getPath(),
-                    (change.exact() ? "exact: " : "cached: ") + change.reason()));
+        .forEach(change ->
+            reasons.put(
+                change.mount().getPath(),
+                (change.exact() ? "exact: " : "cached: ") + change.reason()));
     return reasons;
   }
 

@@ -63,13 +63,12 @@ class OnlineBackupTest {
     AtomicInteger made = new AtomicInteger();
     client.createDirectory("/d");
     CompletableFuture<Void> writer =
-        CompletableFuture.runAsync(
-            () -> {
-              while (!done.get()) {
-                client.createDirectory("/d/" + made.get());
-                made.incrementAndGet();
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          while (!done.get()) {
+            client.createDirectory("/d/" + made.get());
+            made.incrementAndGet();
+          }
+        });
     for (int i = 0; i < 3; i++) {
       int before = made.get();
       long term = cluster.term();

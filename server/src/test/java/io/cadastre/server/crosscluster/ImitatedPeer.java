@@ -93,11 +93,10 @@ final class ImitatedPeer extends ClusterServiceGrpc.ClusterServiceImplBase
         ChangeBatch.newBuilder().setThrough(end).setConfirmed(true).setNewestIndex(1).build();
     long waitMillis = request.getConfirmed() ? 0 : request.getWaitMillis();
     CompletableFuture.delayedExecutor(waitMillis, TimeUnit.MILLISECONDS, Runnable::run)
-        .execute(
-            () -> {
-              observer.onNext(nothing);
-              observer.onCompleted();
-            });
+        .execute(() -> {
+          observer.onNext(nothing);
+          observer.onCompleted();
+        });
   }
 
   @Override

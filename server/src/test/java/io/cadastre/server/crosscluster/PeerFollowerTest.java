@@ -258,14 +258,13 @@ class PeerFollowerTest {
     other.in = "dir/";
     other.index = 1;
     CompletableFuture<Boolean> taken =
-        CompletableFuture.supplyAsync(
-            () -> {
-              try {
-                return follower.once();
-              } catch (InterruptedException e) {
-                throw new IllegalStateException(e);
-              }
-            });
+        CompletableFuture.supplyAsync(() -> {
+          try {
+            return follower.once();
+          } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+          }
+        });
     await().until(() -> invalid().contains("dir"));
     assertThat(position().getStateIndex()).isZero();
     journal(Records.closeIntent(1, 1));

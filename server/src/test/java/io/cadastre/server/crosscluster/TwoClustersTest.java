@@ -200,12 +200,11 @@ class TwoClustersTest {
     paris.client().feeds().create("/lake", FeedOptions.DEFAULT);
     FeedIterator watch = paris.client().feeds().watch("/lake", FeedStart.NOW);
     CompletableFuture<List<String>> received =
-        CompletableFuture.supplyAsync(
-            () ->
-                Stream.generate(watch::next)
-                    .limit(3)
-                    .map(change -> FeedJson.kind(change) + " " + change.getPath())
-                    .toList());
+        CompletableFuture.supplyAsync(() ->
+            Stream.generate(watch::next)
+                .limit(3)
+                .map(change -> FeedJson.kind(change) + " " + change.getPath())
+                .toList());
 
     london.client().rename("/data/a", "/data/b", false);
 
@@ -307,16 +306,15 @@ class TwoClustersTest {
     await().until(() -> size("after") == 3 && state(london).equals("CONNECTED"));
     // So the old masters cannot make the neighbour use their addresses again.
     await()
-        .until(
-            () ->
-                paris
-                        .client()
-                        .admin()
-                        .clusters(ManageRequest.getDefaultInstance())
-                        .getClusters(0)
-                        .getEntry()
-                        .getVersion()
-                    >= ClusterRegistry.firstVersion(2));
+        .until(() ->
+            paris
+                    .client()
+                    .admin()
+                    .clusters(ManageRequest.getDefaultInstance())
+                    .getClusters(0)
+                    .getEntry()
+                    .getVersion()
+                >= ClusterRegistry.firstVersion(2));
   }
 
   /** Waits for so long a series of fresh answers. A stall of this machine begins it again. */
@@ -324,16 +322,14 @@ class TwoClustersTest {
     AtomicLong since = new AtomicLong(System.nanoTime());
     AtomicLong last = new AtomicLong(since.get());
     await()
-        .until(
-            () -> {
-              boolean fresh =
-                  paris.client().getStatus("/lake/file").served().staleReason().isEmpty();
-              long now = System.nanoTime();
-              if (now - last.getAndSet(now) > span.toNanos() / 3 || !fresh) {
-                since.set(now);
-              }
-              return now - since.get() >= span.toNanos();
-            });
+        .until(() -> {
+          boolean fresh = paris.client().getStatus("/lake/file").served().staleReason().isEmpty();
+          long now = System.nanoTime();
+          if (now - last.getAndSet(now) > span.toNanos() / 3 || !fresh) {
+            since.set(now);
+          }
+          return now - since.get() >= span.toNanos();
+        });
   }
 
   @Test
@@ -348,14 +344,13 @@ class TwoClustersTest {
 
     london.kill();
     await()
-        .until(
-            () ->
-                paris
-                    .client()
-                    .getStatus("/lake/file")
-                    .served()
-                    .staleReason()
-                    .contains("london, which shares the store, is unreachable"));
+        .until(() ->
+            paris
+                .client()
+                .getStatus("/lake/file")
+                .served()
+                .staleReason()
+                .contains("london, which shares the store, is unreachable"));
     london.start();
     await().until(() -> paris.client().getStatus("/lake/file").served().staleReason().isEmpty());
   }
@@ -399,12 +394,8 @@ class TwoClustersTest {
   @Tag("bad-input:cluster.connected")
   void aClusterThatIsConnectedIsNotForgotten() {
     joinBoth();
-    assertThatThrownBy(
-            () ->
-                paris
-                    .client()
-                    .admin()
-                    .clusters(ManageRequest.newBuilder().setForget("london").build()))
+    assertThatThrownBy(() ->
+            paris.client().admin().clusters(ManageRequest.newBuilder().setForget("london").build()))
         .hasMessageContaining("london is connected; run `cadastre cross-cluster leave` there");
     assertThat(state(paris)).isEqualTo("CONNECTED");
     assertThat(paris.http("/metrics"))

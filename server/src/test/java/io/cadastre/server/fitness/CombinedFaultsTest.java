@@ -157,20 +157,17 @@ class CombinedFaultsTest {
           .filter(set -> Integer.bitCount(set) == voters.size() / 2 + 1)
           .mapToObj(
               set -> voters.stream().filter(one -> (set >> voters.indexOf(one) & 1) == 1).toList())
-          .filter(
-              set ->
-                  set.stream()
-                      .allMatch(one -> one.canWrite() && set.stream().allMatch(one::reaches)))
+          .filter(set ->
+              set.stream().allMatch(one -> one.canWrite() && set.stream().allMatch(one::reaches)))
           .flatMap(List::stream)
           .filter(one -> isFit(one) && one.slowdown == 1 && (leader == null || leader.reaches(one)))
           .findAny()
-          .map(
-              one ->
-                  "rule 1: "
-                      + one.name
-                      + " is fit, but "
-                      + (leader == null ? "nobody" : leader.name)
-                      + " leads");
+          .map(one ->
+              "rule 1: "
+                  + one.name
+                  + " is fit, but "
+                  + (leader == null ? "nobody" : leader.name)
+                  + " leads");
     }
 
     /** Rules 2 and 4. */
@@ -187,9 +184,8 @@ class CombinedFaultsTest {
           voter -> {
             int index = voters.indexOf(voter);
             return !any(
-                isKnown.and(
-                    one ->
-                        one.cuts(successor, index) || (one.stopsVotes() && one.voter() == index)));
+                isKnown.and(one ->
+                    one.cuts(successor, index) || (one.stopsVotes() && one.voter() == index)));
           })) {
         violate("rule 2: " + from.name + " has handed over to " + to.name + ", which cannot win");
       }

@@ -81,10 +81,9 @@ class FitnessTest {
         MetadataClient client = cluster.client()) {
       int leader = cluster.leader();
       await()
-          .until(
-              () ->
-                  IntStream.range(0, MasterCluster.SIZE)
-                      .allMatch(i -> cluster.master(i).health().ready()));
+          .until(() ->
+              IntStream.range(0, MasterCluster.SIZE)
+                  .allMatch(i -> cluster.master(i).health().ready()));
       cluster.master((leader + 1) % MasterCluster.SIZE).stallWhileIdleUntil(end);
       ChangeMembersRequest remove =
           ChangeMembersRequest.newBuilder()
@@ -93,10 +92,9 @@ class FitnessTest {
               .build();
       try {
         await()
-            .untilAsserted(
-                () ->
-                    assertThatThrownBy(() -> client.admin().changeMembers(remove))
-                        .hasMessageContaining("no leader could be elected"));
+            .untilAsserted(() ->
+                assertThatThrownBy(() -> client.admin().changeMembers(remove))
+                    .hasMessageContaining("no leader could be elected"));
       } finally {
         end.complete(null);
       }
@@ -110,10 +108,9 @@ class FitnessTest {
       cluster.network().blockClientPort(blocked);
       awaitHandover(cluster, blocked, "ports");
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(cluster.master(cluster.leader()).health().warnings())
-                      .anyMatch(text -> text.contains("cannot reach its client port")));
+          .untilAsserted(() ->
+              assertThat(cluster.master(cluster.leader()).health().warnings())
+                  .anyMatch(text -> text.contains("cannot reach its client port")));
     }
   }
 
@@ -130,10 +127,9 @@ class FitnessTest {
       cluster.network().blockClientPort(leader);
       cluster.start(follower);
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(cluster.master(follower).health().warnings())
-                      .anyMatch(text -> text.contains("the client port of the leader")));
+          .untilAsserted(() ->
+              assertThat(cluster.master(follower).health().warnings())
+                  .anyMatch(text -> text.contains("the client port of the leader")));
       assertThat(cluster.master(follower).health().ready()).isFalse();
 
       cluster.stop(leader);
@@ -158,13 +154,11 @@ class FitnessTest {
         }
       }
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(List.copyOf(cluster.halted()))
-                      .anyMatch(
-                          text ->
-                              text.startsWith(
-                                  MasterCluster.name(victim) + ": Its storage has lost the file")));
+          .untilAsserted(() ->
+              assertThat(List.copyOf(cluster.halted()))
+                  .anyMatch(text ->
+                      text.startsWith(
+                          MasterCluster.name(victim) + ": Its storage has lost the file")));
     }
   }
 
@@ -211,21 +205,18 @@ class FitnessTest {
       awaitHandover(cluster, wrong, "clock");
       assertThat(codes(cluster, wrong)).contains("MASTER_UNFIT", "CLOCK_OFFSET");
       await()
-          .untilAsserted(
-              () ->
-                  assertThatThrownBy(
-                          () -> client.admin().transferLeadership(MasterCluster.name(wrong)))
-                      .hasMessageContaining("is unfit to lead: its clock differs"));
+          .untilAsserted(() ->
+              assertThatThrownBy(() -> client.admin().transferLeadership(MasterCluster.name(wrong)))
+                  .hasMessageContaining("is unfit to lead: its clock differs"));
 
       // An election can still choose it, if only it has the whole log.
       long term = cluster.term();
       await()
           .ignoreExceptions()
-          .until(
-              () -> {
-                cluster.master(cluster.leader()).forceTransfer(MasterCluster.name(wrong));
-                return true;
-              });
+          .until(() -> {
+            cluster.master(cluster.leader()).forceTransfer(MasterCluster.name(wrong));
+            return true;
+          });
       await().until(() -> cluster.term() > term);
       client.createDirectory("/after", DirectoryOptions.DEFAULT);
       assertThat(client.getStatus("/after").value().getMtimeMillis())
@@ -244,15 +235,14 @@ class FitnessTest {
       store
           .faults()
           .on(StoreOperation.values())
-          .run(
-              () -> {
-                String thread = Thread.currentThread().getName();
-                if (thread.contains("-fitness-")
-                    ? thread.startsWith(MasterCluster.name(refused))
-                    : cluster.master(refused).leadingTerm() != 0) {
-                  throw new UfsException(UfsException.Kind.DENIED, "the key is disabled");
-                }
-              });
+          .run(() -> {
+            String thread = Thread.currentThread().getName();
+            if (thread.contains("-fitness-")
+                ? thread.startsWith(MasterCluster.name(refused))
+                : cluster.master(refused).leadingTerm() != 0) {
+              throw new UfsException(UfsException.Kind.DENIED, "the key is disabled");
+            }
+          });
       await().ignoreExceptions().until(() -> client.exists("/m/file").value());
       awaitHandover(cluster, refused, "store");
       assertThat(cluster.master(refused).health().warnings())

@@ -140,11 +140,10 @@ class WatchdogTest {
     cluster.run(300);
     assertThat(cluster.changes).isEmpty();
     assertThat(cluster.voters)
-        .allSatisfy(
-            one ->
-                assertThat(one.problems())
-                    .extracting(Finding::check)
-                    .containsExactly(FitnessCheck.SLOW_STORE));
+        .allSatisfy(one ->
+            assertThat(one.problems())
+                .extracting(Finding::check)
+                .containsExactly(FitnessCheck.SLOW_STORE));
 
     cluster.leader.behavior.put(STORE, FAILS);
     assertThat(cluster.awaitChange()).isLessThan(60);

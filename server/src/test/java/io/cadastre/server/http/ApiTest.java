@@ -389,11 +389,8 @@ class ApiTest {
     assertThat(shell.run("--json", "fs", "mounts").out().lines().map(ApiTest::object))
         .filteredOn("path", "/m")
         .singleElement()
-        .satisfies(
-            shown ->
-                assertThat(shown)
-                    .containsEntry("writable", true)
-                    .containsEntry("options", Map.of()));
+        .satisfies(shown ->
+            assertThat(shown).containsEntry("writable", true).containsEntry("options", Map.of()));
 
     post(
         "/v1/policies",
@@ -594,11 +591,10 @@ class ApiTest {
   void aLoadIsBegunAndFollowed() throws Exception {
     Object id = post("/v1/loads", "{\"path\":\"/w\",\"recursive\":true}").get("taskId");
     await()
-        .until(
-            () -> {
-              List<?> loads = list(object(get("/v1/loads?id=" + id).body()), "loads");
-              return ((Map<?, ?>) loads.get(0)).get("state").equals("DONE");
-            });
+        .until(() -> {
+          List<?> loads = list(object(get("/v1/loads?id=" + id).body()), "loads");
+          return ((Map<?, ?>) loads.get(0)).get("state").equals("DONE");
+        });
     String[] lines = get("/v1/diff?path=/w&recursive").body().split("\n");
     assertThat(object(lines[lines.length - 1]))
         .containsEntry("end", true)

@@ -162,10 +162,9 @@ public final class Chromium implements AutoCloseable {
         .atMost(Waits.TIMEOUT)
         .ignoreExceptionsMatching(
             failure -> failure instanceof IOException || failure instanceof UncheckedIOException)
-        .until(
-            () -> {
-              Trees.delete(profile);
-              return !process.isAlive();
-            });
+        .until(() -> {
+          Trees.delete(profile);
+          return !process.isAlive();
+        });
   }
 }

@@ -77,11 +77,10 @@ class StoredAnswersLimitTest {
     assertThat(mkdir(1)).as("a retry while the answer is recent").isEqualTo("OK");
 
     await()
-        .until(
-            () -> {
-              time.advance(Duration.ofSeconds(30));
-              return stored() <= 10;
-            });
+        .until(() -> {
+          time.advance(Duration.ofSeconds(30));
+          return stored() <= 10;
+        });
 
     assertThat(mkdir(1))
         .as("a retry after the answer was removed")

@@ -232,12 +232,11 @@ class TimeRepairTest {
 
     await().until(() -> !client.exists("/d/open").value());
     await()
-        .until(
-            () -> {
-              try (AppliedView view = master.view()) {
-                return FeedRows.all(view).get(0).getTrimmed().getSequence() > 0;
-              }
-            });
+        .until(() -> {
+          try (AppliedView view = master.view()) {
+            return FeedRows.all(view).get(0).getTrimmed().getSequence() > 0;
+          }
+        });
   }
 
   @Test
@@ -263,14 +262,13 @@ class TimeRepairTest {
       all.mount("/m", store.getParent().toUri().toString(), MountOptions.DEFAULT);
       setClocks(cluster, YEAR);
       await()
-          .until(
-              () -> {
-                cluster.makeLeader((cluster.leader() + 1) % MasterCluster.SIZE);
-                all.loadMetadata(
-                    "/m", LoadOptions.DEFAULT.withRecursive(true).withForce(true), p -> {});
-                return all.getStatus("/m").value().getChildrenSyncedMillis()
-                    > System.currentTimeMillis() + YEAR.toMillis() / 2;
-              });
+          .until(() -> {
+            cluster.makeLeader((cluster.leader() + 1) % MasterCluster.SIZE);
+            all.loadMetadata(
+                "/m", LoadOptions.DEFAULT.withRecursive(true).withForce(true), p -> {});
+            return all.getStatus("/m").value().getChildrenSyncedMillis()
+                > System.currentTimeMillis() + YEAR.toMillis() / 2;
+          });
       await()
           .until(
               () -> cluster.master(cluster.leader()).look(TimeRepairTest::isMarked).orElse(false));

@@ -26,9 +26,8 @@ public final class ImpatientLocks extends LockTable {
   @Override
   public CompletableFuture<LockedPaths> acquire(LockRequest request, long deadlineNanos) {
     CompletableFuture<LockedPaths> locked = super.acquire(request, deadlineNanos);
-    locked.thenAccept(
-        handle ->
-            timer.schedule(handle::close, deadlineNanos - time.nanoTime(), TimeUnit.NANOSECONDS));
+    locked.thenAccept(handle ->
+        timer.schedule(handle::close, deadlineNanos - time.nanoTime(), TimeUnit.NANOSECONDS));
     return locked;
   }
 }

@@ -32,10 +32,9 @@ final class LockModel {
     /** Whether this changes an edge on the way to something that the other one touches. */
     boolean shutsOut(Operation other) {
       return writes.stream()
-          .anyMatch(
-              write ->
-                  other.writes.stream().anyMatch(write::isPrefixOf)
-                      || other.reads.stream().anyMatch(write::isPrefixOf));
+          .anyMatch(write ->
+              other.writes.stream().anyMatch(write::isPrefixOf)
+                  || other.reads.stream().anyMatch(write::isPrefixOf));
     }
 
     /**

@@ -106,17 +106,16 @@ class LockStressTest {
       Operation operation = new Operation(i, writes, reads, random.nextLong());
       CompletableFuture<LockedPaths> future =
           table.acquire(operation.request(), System.nanoTime() + within.toNanos());
-      future.whenComplete(
-          (locked, failure) -> {
-            if (failure == null) {
-              enter(operation);
-              releaser.execute(() -> leave(operation, locked, free, open));
-            } else {
-              countFailure(failure);
-              free.release();
-              open.countDown();
-            }
-          });
+      future.whenComplete((locked, failure) -> {
+        if (failure == null) {
+          enter(operation);
+          releaser.execute(() -> leave(operation, locked, free, open));
+        } else {
+          countFailure(failure);
+          free.release();
+          open.countDown();
+        }
+      });
     }
   }
 

@@ -116,25 +116,23 @@ final class AbsentPaths {
         }
       }
     }
-    asked.forEach(
-        (key, surely) -> {
-          if (now.containsKey(key.directory())) {
-            boolean certain = surely && stands(key, now) == Belief.YES;
-            terms.put(key, certain ? term : UNKNOWN_TERM);
-          }
-        });
+    asked.forEach((key, surely) -> {
+      if (now.containsKey(key.directory())) {
+        boolean certain = surely && stands(key, now) == Belief.YES;
+        terms.put(key, certain ? term : UNKNOWN_TERM);
+      }
+    });
     asked.clear();
     places = now;
   }
 
   private static void collect(Inode above, String name, Inode directory, Map<Inode, Place> into) {
     into.put(directory, new Place(above, name, new TreeMap<>(directory.children)));
-    directory.children.forEach(
-        (child, node) -> {
-          if (node.directory) {
-            collect(directory, child, node, into);
-          }
-        });
+    directory.children.forEach((child, node) -> {
+      if (node.directory) {
+        collect(directory, child, node, into);
+      }
+    });
   }
 
   /** Whether a belief outlives what has happened since the last step. */

@@ -83,16 +83,12 @@ final class Aftermath {
    */
   static List<String> incompleteFiles(Namespace namespace, String synced, List<Change> changes) {
     return changes.stream()
-        .flatMap(
-            change ->
-                change.paths().stream()
-                    .filter(
-                        path -> {
-                          Inode known = namespace.find(path);
-                          return known == null
-                              ? change instanceof Change.MakeFile
-                              : known.incomplete;
-                        }))
+        .flatMap(change ->
+            change.paths().stream()
+                .filter(path -> {
+                  Inode known = namespace.find(path);
+                  return known == null ? change instanceof Change.MakeFile : known.incomplete;
+                }))
         .filter(path -> Paths.isUnder(path, synced))
         .toList();
   }

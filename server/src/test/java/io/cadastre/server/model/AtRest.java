@@ -83,22 +83,21 @@ final class AtRest {
     for (Map.Entry<StoreModel, MemoryStore> entry : world.stores.entrySet()) {
       StoreModel store = entry.getKey();
       Map<String, Inode> expected = Comparison.expected(store.mountPoint, store.root, true);
-      expected.forEach(
-          (path, wanted) -> {
-            UfsStatus found = entry.getValue().peek(store.storePath(path));
-            world.invariants.check(
-                Invariant.STORES,
-                found != null
-                    && found.isDirectory() == wanted.directory
-                    && found.owner().equals(wanted.owner)
-                    && found.mode() == wanted.mode
-                    && (wanted.directory || found.size() == wanted.size),
-                path
-                    + " in its store: expected "
-                    + (wanted.directory ? "a directory" : "a file of " + wanted.size)
-                    + ", found "
-                    + found);
-          });
+      expected.forEach((path, wanted) -> {
+        UfsStatus found = entry.getValue().peek(store.storePath(path));
+        world.invariants.check(
+            Invariant.STORES,
+            found != null
+                && found.isDirectory() == wanted.directory
+                && found.owner().equals(wanted.owner)
+                && found.mode() == wanted.mode
+                && (wanted.directory || found.size() == wanted.size),
+            path
+                + " in its store: expected "
+                + (wanted.directory ? "a directory" : "a file of " + wanted.size)
+                + ", found "
+                + found);
+      });
       long files = StoreEntries.count(entry.getValue());
       world.invariants.check(
           Invariant.STORES,

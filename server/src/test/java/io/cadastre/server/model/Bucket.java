@@ -122,9 +122,8 @@ final class Bucket implements AutoCloseable {
     Map<String, String> contents = new TreeMap<>();
     store
         .entries(directory)
-        .forEach(
-            (path, status) ->
-                contents.put(path, status.isDirectory() ? DIRECTORY : status.fingerprint()));
+        .forEach((path, status) ->
+            contents.put(path, status.isDirectory() ? DIRECTORY : status.fingerprint()));
     return contents;
   }
 
@@ -133,12 +132,11 @@ final class Bucket implements AutoCloseable {
     String prefix = directory.isEmpty() ? "" : directory + "/";
     Map<String, Long> ids = new TreeMap<>();
     known()
-        .forEach(
-            (path, entry) -> {
-              if (path.startsWith(prefix)) {
-                ids.put(path.substring(prefix.length()), entry.id());
-              }
-            });
+        .forEach((path, entry) -> {
+          if (path.startsWith(prefix)) {
+            ids.put(path.substring(prefix.length()), entry.id());
+          }
+        });
     return ids;
   }
 

@@ -138,10 +138,8 @@ final class BucketRun implements Run {
   private void checkIdsKept(Map<String, Long> before) {
     bucket
         .ids("")
-        .forEach(
-            (path, id) ->
-                world.invariants.check(
-                    Invariant.IDS, id.equals(before.getOrDefault(path, id)), path));
+        .forEach((path, id) ->
+            world.invariants.check(Invariant.IDS, id.equals(before.getOrDefault(path, id)), path));
   }
 
   private void largeChange(boolean renames) {

@@ -97,9 +97,8 @@ final class Bursts {
           paths.stream().noneMatch(p -> taken.stream().anyMatch(t -> Paths.related(p, t)));
       boolean due =
           change.comparedPaths().stream()
-              .anyMatch(
-                  path ->
-                      world.marksFor(change.paths()).isDue(namespace, path, SyncModel.Depth.SELF));
+              .anyMatch(path ->
+                  world.marksFor(change.paths()).isDue(namespace, path, SyncModel.Depth.SELF));
       // The syncs after a difference reach the directories above the change.
       if (!free
           || due

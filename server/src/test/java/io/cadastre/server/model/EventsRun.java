@@ -378,11 +378,10 @@ final class EventsRun implements Run {
   private boolean isWarned() {
     return world
         .cluster
-        .askLeader(
-            master ->
-                Optional.of(
-                    master.health().codedWarnings().stream()
-                        .anyMatch(warning -> warning.code() == WarningCode.STORE_EVENTS_FAILING)))
+        .askLeader(master ->
+            Optional.of(
+                master.health().codedWarnings().stream()
+                    .anyMatch(warning -> warning.code() == WarningCode.STORE_EVENTS_FAILING)))
         .orElseThrow();
   }
 

@@ -56,12 +56,8 @@ class FailedHandoverTest {
           client.submit(Operation.createDirectory("/rw/slow", DirectoryOptions.DEFAULT));
       gate.awaitArrival();
       CompletableFuture<Void> handover =
-          CompletableFuture.runAsync(
-              () ->
-                  client
-                      .withTimeout(HANDOVER)
-                      .admin()
-                      .transferLeadership(MasterCluster.name(down)));
+          CompletableFuture.runAsync(() ->
+              client.withTimeout(HANDOVER).admin().transferLeadership(MasterCluster.name(down)));
       await().until(() -> !takesChanges(client));
       gate.release();
       assertThatThrownBy(() -> handover.get(30, TimeUnit.SECONDS)).isNotNull();
@@ -90,12 +86,8 @@ class FailedHandoverTest {
       long first = client.startLoad("/m", all).value().getTaskId();
       gate.awaitArrival();
       CompletableFuture<Void> handover =
-          CompletableFuture.runAsync(
-              () ->
-                  client
-                      .withTimeout(HANDOVER)
-                      .admin()
-                      .transferLeadership(MasterCluster.name(down)));
+          CompletableFuture.runAsync(() ->
+              client.withTimeout(HANDOVER).admin().transferLeadership(MasterCluster.name(down)));
       await().until(() -> !takesChanges(client));
       gate.release();
       assertThatThrownBy(() -> handover.get(30, TimeUnit.SECONDS)).isNotNull();

@@ -193,11 +193,10 @@ final class Faults {
     cluster
         .inside(cluster.leader(), leader -> Optional.of(leader.lateEntry("late-" + late++)))
         .orElseThrow()
-        .exceptionally(
-            failure -> {
-              world.history.note("   the late entry was not logged: " + failure.getMessage());
-              return null;
-            })
+        .exceptionally(failure -> {
+          world.history.note("   the late entry was not logged: " + failure.getMessage());
+          return null;
+        })
         .join();
   }
 }

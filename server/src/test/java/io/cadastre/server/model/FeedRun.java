@@ -74,24 +74,23 @@ final class FeedRun implements Run {
 
   @Override
   public Optional<Throwable> run() {
-    attempt(
-        () -> {
-          store.mount(
-              new SharedStore.Site(
-                  "home", world.client, world.own, new PathPolicies(world.client, world.history)),
-              MOUNT);
-          world.client.createDirectory(FEED, DirectoryOptions.DEFAULT.withParents(true));
-          world.client.feeds().create(FEED, FeedOptions.DEFAULT);
-          world.client.feeds().create(MOUNT, FeedOptions.DEFAULT);
-          addConsumer(MOUNT, true);
-          for (int round = 0; round < rounds && failure.isEmpty(); round++) {
-            round();
-          }
-          if (failure.isEmpty()) {
-            Comparison comparison = new Comparison(world);
-            new AtRest(world, injected, new Reads(world, comparison), comparison).checkCluster();
-          }
-        });
+    attempt(() -> {
+      store.mount(
+          new SharedStore.Site(
+              "home", world.client, world.own, new PathPolicies(world.client, world.history)),
+          MOUNT);
+      world.client.createDirectory(FEED, DirectoryOptions.DEFAULT.withParents(true));
+      world.client.feeds().create(FEED, FeedOptions.DEFAULT);
+      world.client.feeds().create(MOUNT, FeedOptions.DEFAULT);
+      addConsumer(MOUNT, true);
+      for (int round = 0; round < rounds && failure.isEmpty(); round++) {
+        round();
+      }
+      if (failure.isEmpty()) {
+        Comparison comparison = new Comparison(world);
+        new AtRest(world, injected, new Reads(world, comparison), comparison).checkCluster();
+      }
+    });
     return failure;
   }
 
@@ -195,19 +194,18 @@ final class FeedRun implements Run {
     int count = dice.chance(20) ? dice.between(0, page.getChangesCount()) : page.getChangesCount();
     page.getChangesList()
         .subList(0, count)
-        .forEach(
-            change ->
-                world.history.note(
-                    "consumer "
-                        + consumers.indexOf(consumer)
-                        + " at "
-                        + change.getStateIndex()
-                        + ": "
-                        + change.getKind()
-                        + " "
-                        + change.getOldPath()
-                        + " "
-                        + change.getPath()));
+        .forEach(change ->
+            world.history.note(
+                "consumer "
+                    + consumers.indexOf(consumer)
+                    + " at "
+                    + change.getStateIndex()
+                    + ": "
+                    + change.getKind()
+                    + " "
+                    + change.getOldPath()
+                    + " "
+                    + change.getPath()));
     try {
       mirror.apply(page, count);
     } catch (AssertionError e) {
@@ -235,19 +233,17 @@ final class FeedRun implements Run {
 
   private CompletableFuture<Void> repeat(
       BooleanSupplier more, int maxPauseMillis, Runnable action) {
-    return CompletableFuture.runAsync(
-        () ->
-            attempt(
-                () -> {
-                  while (failure.isEmpty() && more.getAsBoolean()) {
-                    faults.sleepUpTo(maxPauseMillis);
-                    try {
-                      action.run();
-                    } catch (MetadataException e) {
-                      tolerate(e);
-                    }
-                  }
-                }));
+    return CompletableFuture.runAsync(() ->
+        attempt(() -> {
+          while (failure.isEmpty() && more.getAsBoolean()) {
+            faults.sleepUpTo(maxPauseMillis);
+            try {
+              action.run();
+            } catch (MetadataException e) {
+              tolerate(e);
+            }
+          }
+        }));
   }
 
   /**

@@ -58,13 +58,12 @@ final class Freeze {
     world.client.readOnly().turnOff();
     faults.heal();
 
-    mkdirs.forEach(
-        (path, answer) -> {
-          checkOutside(answer.join(), frozenIndex, lastIndex);
-          check(
-              world.client.exists(path).value() == answer.join().refusal().isEmpty(),
-              path + " contradicts its response: " + answer.join().text());
-        });
+    mkdirs.forEach((path, answer) -> {
+      checkOutside(answer.join(), frozenIndex, lastIndex);
+      check(
+          world.client.exists(path).value() == answer.join().refusal().isEmpty(),
+          path + " contradicts its response: " + answer.join().text());
+    });
     checkOutside(large.answer().join(), frozenIndex, lastIndex);
     large.verify();
   }
@@ -77,11 +76,10 @@ final class Freeze {
             CallRequest.newBuilder()
                 .setCreateDirectory(CreateDirectory.newBuilder().setPath(path)));
     CompletableFuture<OwnCalls.Answer> answer =
-        CompletableFuture.supplyAsync(
-            () -> {
-              world.scheduler.sleep(delayMicros * 1_000L);
-              return world.own.settle(request);
-            });
+        CompletableFuture.supplyAsync(() -> {
+          world.scheduler.sleep(delayMicros * 1_000L);
+          return world.own.settle(request);
+        });
     mkdirs.put(path, answer);
     return answer;
   }

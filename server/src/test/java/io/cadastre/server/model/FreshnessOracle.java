@@ -310,11 +310,10 @@ final class FreshnessOracle {
             .flatMap(List::stream)
             .filter(
                 entry -> !entry.path.isEmpty() && UfsPath.parent(entry.path).equals(version.path))
-            .anyMatch(
-                entry ->
-                    !entry.value.isAbsent()
-                        && entry.until <= change.number()
-                        && entry.outdatedStep == NEVER);
+            .anyMatch(entry ->
+                !entry.value.isAbsent()
+                    && entry.until <= change.number()
+                    && entry.outdatedStep == NEVER);
   }
 
   private void announce(Version version, StoreChange change) {
@@ -394,14 +393,13 @@ final class FreshnessOracle {
    */
   void check(Read read, Map<String, StoreValue> shown, Predicate<String> own, String what) {
     boolean ofFile = mayListFile(read, shown);
-    shown.forEach(
-        (path, value) -> {
-          boolean inDirectory =
-              !path.isEmpty() && StoreValue.DIRECTORY.equals(shown.get(UfsPath.parent(path)));
-          if (own.test(path)) {
-            check(read, path, value, inDirectory, ofFile || isBelowFile(path, shown), what);
-          }
-        });
+    shown.forEach((path, value) -> {
+      boolean inDirectory =
+          !path.isEmpty() && StoreValue.DIRECTORY.equals(shown.get(UfsPath.parent(path)));
+      if (own.test(path)) {
+        check(read, path, value, inDirectory, ofFile || isBelowFile(path, shown), what);
+      }
+    });
   }
 
   /** An empty window does not say whether its path is a directory or a file. */
@@ -409,11 +407,10 @@ final class FreshnessOracle {
     return !shown.containsKey(read.top)
         && shown.values().stream().allMatch(StoreValue::isAbsent)
         && versions.get(read.top).stream()
-            .anyMatch(
-                version ->
-                    version.value.isFile()
-                        && version.outdatedStep > read.step
-                        && read.isRecentEnough(version, false, false));
+            .anyMatch(version ->
+                version.value.isFile()
+                    && version.outdatedStep > read.step
+                    && read.isRecentEnough(version, false, false));
   }
 
   private static boolean isBelowFile(String path, Map<String, StoreValue> shown) {

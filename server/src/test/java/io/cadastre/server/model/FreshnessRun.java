@@ -114,22 +114,21 @@ final class FreshnessRun implements Run {
 
   @Override
   public Optional<Throwable> run() {
-    attempt(
-        () -> {
-          mount();
-          for (int round = 0; round < stores.size() && failure.isEmpty(); round++) {
-            round(stores.get(round));
-          }
-          if (failure.isEmpty() && dice.chance(25)) {
-            try (BackgroundCosts costs = new BackgroundCosts(world, dice, home.policies())) {
-              costs.check(stores);
-            }
-          }
-          if (failure.isEmpty()) {
-            Comparison comparison = new Comparison(world);
-            new AtRest(world, injected, new Reads(world, comparison), comparison).checkCluster();
-          }
-        });
+    attempt(() -> {
+      mount();
+      for (int round = 0; round < stores.size() && failure.isEmpty(); round++) {
+        round(stores.get(round));
+      }
+      if (failure.isEmpty() && dice.chance(25)) {
+        try (BackgroundCosts costs = new BackgroundCosts(world, dice, home.policies())) {
+          costs.check(stores);
+        }
+      }
+      if (failure.isEmpty()) {
+        Comparison comparison = new Comparison(world);
+        new AtRest(world, injected, new Reads(world, comparison), comparison).checkCluster();
+      }
+    });
     return failure;
   }
 
@@ -443,13 +442,12 @@ final class FreshnessRun implements Run {
   }
 
   private CompletableFuture<Void> repeat(BooleanSupplier more, Runnable pause, Runnable action) {
-    return CompletableFuture.runAsync(
-        () -> {
-          while (failure.isEmpty() && more.getAsBoolean()) {
-            pause.run();
-            attempt(action);
-          }
-        });
+    return CompletableFuture.runAsync(() -> {
+      while (failure.isEmpty() && more.getAsBoolean()) {
+        pause.run();
+        attempt(action);
+      }
+    });
   }
 
   /** Reads with ever shorter intervals, so that each shows what the marks hide from it. */

@@ -74,16 +74,15 @@ final class Judgment {
     if (recursive) {
       TablePaths.ALL.forEach(path -> inside.put(path, StoreValue.ABSENT));
     }
-    shown.forEach(
-        (path, value) -> {
-          if (below.isAbove(path) || path.equals(below.point)) {
-            invariants.check(
-                Invariant.FRESH, value.isDirectory(), what + " lacks the way to " + below.point);
-          }
-          if (below.hides(path) && !value.isAbsent()) {
-            inside.put(below.relative(path), value);
-          }
-        });
+    shown.forEach((path, value) -> {
+      if (below.isAbove(path) || path.equals(below.point)) {
+        invariants.check(
+            Invariant.FRESH, value.isDirectory(), what + " lacks the way to " + below.point);
+      }
+      if (below.hides(path) && !value.isAbsent()) {
+        inside.put(below.relative(path), value);
+      }
+    });
     String innerWhat = what + ", in " + below.mount().point() + ",";
     below.mount().oracle().check(innerRead.orElseThrow(), inside, path -> true, innerWhat);
   }

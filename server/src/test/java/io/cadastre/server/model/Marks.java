@@ -259,12 +259,11 @@ final class Marks {
    */
   Set<String> invalidatedSince(Marks earlier, Set<Long> moved) {
     Set<String> since = new TreeSet<>();
-    invalidated.forEach(
-        (id, index) -> {
-          if (index > earlier.newestInvalidation && moved.isEmpty()) {
-            since.add(paths.get(id));
-          }
-        });
+    invalidated.forEach((id, index) -> {
+      if (index > earlier.newestInvalidation && moved.isEmpty()) {
+        since.add(paths.get(id));
+      }
+    });
     return since;
   }
 
@@ -446,10 +445,9 @@ final class Marks {
     Evidence below = entry.evidence();
     if (depth != Depth.CHILDREN && (found.isKnown() || below.belowIndex() > 0)) {
       found.outdatedInside =
-          !found.keep(
-              mark ->
-                  mark.complete() >= below.arrivalIndex()
-                      && (below.belowIndex() == 0 || mark.isComparison(below.belowIndex())));
+          !found.keep(mark ->
+              mark.complete() >= below.arrivalIndex()
+                  && (below.belowIndex() == 0 || mark.isComparison(below.belowIndex())));
     }
   }
 

@@ -51,13 +51,12 @@ class MissingMemberTest {
       // knows of no leader.
       await()
           .during(Duration.ofSeconds(3))
-          .untilAsserted(
-              () -> {
-                Health health = left.health();
-                assertThat(health.role()).isIn("CANDIDATE", "FOLLOWER");
-                assertThat(health.ready()).isFalse();
-                assertThat(health.leaderAddress()).isEmpty();
-              });
+          .untilAsserted(() -> {
+            Health health = left.health();
+            assertThat(health.role()).isIn("CANDIDATE", "FOLLOWER");
+            assertThat(health.ready()).isFalse();
+            assertThat(health.leaderAddress()).isEmpty();
+          });
     }
   }
 }

@@ -218,10 +218,9 @@ final class MountReader {
     int version = policies.version();
     return (on, path) ->
         policies.statesSince(version).stream()
-            .map(
-                state ->
-                    new Tolerance(
-                        maxAgeNanos(state.intervalMillis(on, path)), state.loadType(on, path)))
+            .map(state ->
+                new Tolerance(
+                    maxAgeNanos(state.intervalMillis(on, path)), state.loadType(on, path)))
             .reduce(Tolerance::or)
             .orElseThrow();
   }
@@ -326,11 +325,10 @@ final class MountReader {
             : null;
     shown
         .keySet()
-        .removeIf(
-            child ->
-                !UfsPath.name(child).startsWith(options.prefix())
-                    || UfsPath.name(child).compareTo(options.startAfter()) <= 0
-                    || (end != null && child.compareTo(end) > 0));
+        .removeIf(child ->
+            !UfsPath.name(child).startsWith(options.prefix())
+                || UfsPath.name(child).compareTo(options.startAfter()) <= 0
+                || (end != null && child.compareTo(end) > 0));
     shown.putAll(entries);
     shown.remove(path);
     // The listing of a file can be empty too.

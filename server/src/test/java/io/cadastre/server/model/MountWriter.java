@@ -254,12 +254,11 @@ final class MountWriter {
     world.history.note(what);
     store.begin(mount, call, earlier);
     Optional<Consumer<Outcome>> policies =
-        call.removed.map(
-            source ->
-                mount
-                    .site()
-                    .policies()
-                    .beginMove(mount.resolve(source), call.created.map(mount::resolve)));
+        call.removed.map(source ->
+            mount
+                .site()
+                .policies()
+                .beginMove(mount.resolve(source), call.created.map(mount::resolve)));
     OwnCalls calls = mount.site().calls();
     OwnCalls.Answer answer = calls.settle(calls.identified(request));
     world.history.note(what + ": " + answer.text());

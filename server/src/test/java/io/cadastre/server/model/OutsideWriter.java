@@ -145,13 +145,12 @@ final class OutsideWriter {
     Map<String, Scope> scopes = new TreeMap<>();
     change
         .values()
-        .forEach(
-            (path, value) -> {
-              if (value.isFile()
-                  || changed.stream().noneMatch(other -> UfsPath.parent(other).equals(path))) {
-                scopes.put(path, value.isAbsent() ? Scope.REMOVED : Scope.ENTRY);
-              }
-            });
+        .forEach((path, value) -> {
+          if (value.isFile()
+              || changed.stream().noneMatch(other -> UfsPath.parent(other).equals(path))) {
+            scopes.put(path, value.isAbsent() ? Scope.REMOVED : Scope.ENTRY);
+          }
+        });
     return scopes;
   }
 
@@ -160,15 +159,14 @@ final class OutsideWriter {
     while (!unreported.isEmpty()) {
       Unreported next = unreported.remove();
       next.events()
-          .forEach(
-              (path, scope) ->
-                  store
-                      .memory
-                      .events()
-                      .changed(
-                          path,
-                          scope,
-                          store.bucket && !next.change().values().get(path).isDirectory()));
+          .forEach((path, scope) ->
+              store
+                  .memory
+                  .events()
+                  .changed(
+                      path,
+                      scope,
+                      store.bucket && !next.change().values().get(path).isDirectory()));
       events += next.events().size();
       store.reported(next.change(), events);
     }

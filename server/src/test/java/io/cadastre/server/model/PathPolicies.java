@@ -70,11 +70,10 @@ final class PathPolicies {
   Consumer<Outcome> beginMove(String source, Optional<String> destination) {
     Set<State> before = versions.get(version());
     Set<State> after =
-        changed(
-            old ->
-                new State(
-                    moved(old.intervals(), source, destination),
-                    moved(old.loadTypes(), source, destination)));
+        changed(old ->
+            new State(
+                moved(old.intervals(), source, destination),
+                moved(old.loadTypes(), source, destination)));
     if (after.equals(before)) {
       return outcome -> {};
     }
@@ -112,14 +111,13 @@ final class PathPolicies {
   private static <T> Map<String, T> moved(
       Map<String, T> values, String source, Optional<String> destination) {
     Map<String, T> result = new TreeMap<>();
-    values.forEach(
-        (path, value) -> {
-          if (isWithin(path, source)) {
-            destination.ifPresent(to -> result.put(to + path.substring(source.length()), value));
-          } else if (destination.filter(to -> isWithin(path, to)).isEmpty()) {
-            result.put(path, value);
-          }
-        });
+    values.forEach((path, value) -> {
+      if (isWithin(path, source)) {
+        destination.ifPresent(to -> result.put(to + path.substring(source.length()), value));
+      } else if (destination.filter(to -> isWithin(path, to)).isEmpty()) {
+        result.put(path, value);
+      }
+    });
     return result;
   }
 

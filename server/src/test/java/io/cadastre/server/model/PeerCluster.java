@@ -36,14 +36,12 @@ final class PeerCluster implements AutoCloseable {
     this.machine = world.scheduler.addMachine(NAME, 1, 0);
     world.network.attach(machine);
     this.master =
-        machine.call(
-            () ->
-                InProcessMaster.start(
-                    settings,
-                    (reason, cause) ->
-                        world.cluster.halted().add(NAME + ": " + reason + " / " + cause),
-                    bug,
-                    InMemoryGroup.ofOne()));
+        machine.call(() ->
+            InProcessMaster.start(
+                settings,
+                (reason, cause) -> world.cluster.halted().add(NAME + ": " + reason + " / " + cause),
+                bug,
+                InMemoryGroup.ofOne()));
     MetadataClient client =
         MetadataClient.builder()
             .masters(List.of(ADDRESS))

@@ -177,12 +177,11 @@ final class Reads {
             "listing of " + step.path(),
             Comparison.expected(step.path(), wanted, recursive),
             found);
-    found.forEach(
-        (path, entry) -> {
-          if (entry.hasTotals()) {
-            counted(step, namespace.find(path), entry.getTotals());
-          }
-        });
+    found.forEach((path, entry) -> {
+      if (entry.hasTotals()) {
+        counted(step, namespace.find(path), entry.getTotals());
+      }
+    });
   }
 
   /** Entries by path, from all pages. */

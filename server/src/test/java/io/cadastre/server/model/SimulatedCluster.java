@@ -180,13 +180,12 @@ final class SimulatedCluster implements AutoCloseable {
     network.attach(machine);
     PlantedBug planted = bug == PlantedBug.SKIPPED_APPLY && member != 0 ? PlantedBug.NONE : bug;
     InProcessMaster master =
-        machine.call(
-            () ->
-                InProcessMaster.start(
-                    settings(member),
-                    (reason, cause) -> halted.add(name(member) + ": " + reason + " / " + cause),
-                    planted,
-                    log));
+        machine.call(() ->
+            InProcessMaster.start(
+                settings(member),
+                (reason, cause) -> halted.add(name(member) + ": " + reason + " / " + cause),
+                planted,
+                log));
     members[member] = new Member(machine, master);
   }
 

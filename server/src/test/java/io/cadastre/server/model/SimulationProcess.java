@@ -35,7 +35,8 @@ final class SimulationProcess implements AutoCloseable {
       logger.audit.name = io.cadastre.audit
       logger.audit.level = OFF
       rootLogger.appenderRef.out.ref = out
-      rootLogger.level =\s""";
+      rootLogger.level =\s\
+      """;
 
   /** The kinds of run. Each but the first has an option of its name. */
   enum Kind {

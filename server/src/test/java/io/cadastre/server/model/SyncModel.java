@@ -104,12 +104,11 @@ final class SyncModel {
       held.add(path);
       return;
     }
-    directory.children.forEach(
-        (name, child) -> {
-          if (child.directory) {
-            collectHeld(child, store, Paths.child(path, name), held);
-          }
-        });
+    directory.children.forEach((name, child) -> {
+      if (child.directory) {
+        collectHeld(child, store, Paths.child(path, name), held);
+      }
+    });
   }
 
   private void run(String path, Depth depth) {
@@ -249,12 +248,11 @@ final class SyncModel {
           recursive || scope.isInsideOnly() ? scope.insteadOfListing(path) : null;
       if (lookedUp != null) {
         lookedUp.forEach(name -> self(Paths.child(path, name)));
-        known.children.forEach(
-            (name, child) -> {
-              if (child.directory && recursive) {
-                queue.add(Paths.child(path, name));
-              }
-            });
+        known.children.forEach((name, child) -> {
+          if (child.directory && recursive) {
+            queue.add(Paths.child(path, name));
+          }
+        });
         continue;
       }
       boolean here = path.equals(troubled);

@@ -115,10 +115,9 @@ final class World implements AutoCloseable {
 
   /** Mounts the stores, and looks at what the cluster makes by itself. */
   void mountStores() {
-    stores.forEach(
-        (store, memory) ->
-            client.mount(
-                store.mountPoint, memory.uri(), MountOptions.DEFAULT.withWritable(store.writable)));
+    stores.forEach((store, memory) ->
+        client.mount(
+            store.mountPoint, memory.uri(), MountOptions.DEFAULT.withWritable(store.writable)));
     adopt("/", namespace.root);
     for (StoreModel store : stores.keySet()) {
       adopt(store.mountPoint, namespace.find(store.mountPoint));
@@ -241,14 +240,12 @@ final class World implements AutoCloseable {
     long term = master.leadingTerm();
     int waiting = master.marksWaiting();
     return master
-        .look(
-            view -> {
-              // The next step must not wait for the end of a guard, because it tests that guard.
-              return !OpenIntents.stored(view).isEmpty()
-                      || view.stateIndex() < invariants.newestIndex()
-                  ? Optional.<Marks>empty()
-                  : Optional.of(Marks.read(view, namespace, needsAllMarks, master.arrivals()));
-            })
+        .look(view -> {
+          // The next step must not wait for the end of a guard, because it tests that guard.
+          return !OpenIntents.stored(view).isEmpty() || view.stateIndex() < invariants.newestIndex()
+              ? Optional.<Marks>empty()
+              : Optional.of(Marks.read(view, namespace, needsAllMarks, master.arrivals()));
+        })
         .flatMap(read -> read)
         .filter(read -> !read.matter() || waiting == 0)
         // Of a leader that has just gone, a mark may still be on its way.

@@ -88,12 +88,11 @@ class MountedFileSystemsTest {
     assertThat(opening).succeedsWithin(TIMEOUT);
 
     Future<Boolean> staysOpen =
-        threads.submit(
-            () -> {
-              OpenStore other = stores.of(mount(2, "other"));
-              stores.retain(MountTable.of(List.of(slow)));
-              return stores.isOpen(other);
-            });
+        threads.submit(() -> {
+          OpenStore other = stores.of(mount(2, "other"));
+          stores.retain(MountTable.of(List.of(slow)));
+          return stores.isOpen(other);
+        });
     assertThat(staysOpen).succeedsWithin(TIMEOUT).isEqualTo(false);
 
     released.complete(null);

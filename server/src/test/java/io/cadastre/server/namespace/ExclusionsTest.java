@@ -75,9 +75,8 @@ class ExclusionsTest {
     exclude(".snapshot");
     users.load();
     assertThat(
-            failure(
-                () ->
-                    admin.createFile("/m/d/.snapshot/new", FileOptions.DEFAULT.withParents(true))))
+            failure(() ->
+                admin.createFile("/m/d/.snapshot/new", FileOptions.DEFAULT.withParents(true))))
         .hasMessageContaining("option 'exclude'");
     assertThat(failure(() -> admin.rename("/m/d/file", "/m/.snapshot", false)))
         .hasMessageContaining("option 'exclude'");

@@ -120,10 +120,9 @@ class FeedContentsTest {
       Files.writeString(disk.resolve(name), "half");
     }
     await()
-        .until(
-            () ->
-                Stream.of("/m/dead", "/m/slow")
-                    .noneMatch(path -> client.getStatus(path).value().getIncomplete()));
+        .until(() ->
+            Stream.of("/m/dead", "/m/slow")
+                .noneMatch(path -> client.getStatus(path).value().getIncomplete()));
     Files.setPosixFilePermissions(
         disk.resolve("dead"), PosixFilePermissions.fromString("rw-------"));
     assertThat(changes())

@@ -77,11 +77,10 @@ class FeedTest {
     client
         .feeds()
         .changes(path, from)
-        .forEachRemaining(
-            change ->
-                lines.add(
-                    (FeedJson.kind(change) + " " + change.getPath() + " " + change.getOldPath())
-                        .strip()));
+        .forEachRemaining(change ->
+            lines.add(
+                (FeedJson.kind(change) + " " + change.getPath() + " " + change.getOldPath())
+                    .strip()));
     return lines;
   }
 
@@ -217,9 +216,8 @@ class FeedTest {
     mirror.catchUp(users.alice, 0);
     directories.forEach(directory -> chmod(directory, 0755));
     assertThat(mirror.catchUp(users.alice, 3))
-        .anyMatch(
-            change ->
-                change.getKind() == FeedChange.Kind.RESET && change.getPath().equals("/p/f/t"));
+        .anyMatch(change ->
+            change.getKind() == FeedChange.Kind.RESET && change.getPath().equals("/p/f/t"));
     assertThat(mirror.entries()).isEqualTo(mirror.listed(users.alice, index -> {}));
   }
 
@@ -287,10 +285,9 @@ class FeedTest {
             .toList();
     create("/elsewhere", "/p/f/a");
     assertThat(waiting)
-        .allSatisfy(
-            page ->
-                assertThat(page.join().value().getChangesList())
-                    .extracting(FeedChange::getPath)
-                    .containsExactly("/p/f/a"));
+        .allSatisfy(page ->
+            assertThat(page.join().value().getChangesList())
+                .extracting(FeedChange::getPath)
+                .containsExactly("/p/f/a"));
   }
 }

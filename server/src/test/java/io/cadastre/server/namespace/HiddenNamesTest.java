@@ -115,14 +115,13 @@ class HiddenNamesTest {
     assertThat(users.bob.loadMetadata("/m", ALL, progress -> {}).getFailuresList())
         .extracting(SyncFailure::getPath)
         .containsExactly("/m/t/closed");
-    assertOnlyAliceSeesIt(
-        client -> {
-          long id = client.startLoad("/m", ALL).value().getTaskId();
-          return await()
-              .until(
-                  () -> client.listTasks(id, 0).value().getTasks(0),
-                  task -> task.getProgress().getFinished());
-        });
+    assertOnlyAliceSeesIt(client -> {
+      long id = client.startLoad("/m", ALL).value().getTaskId();
+      return await()
+          .until(
+              () -> client.listTasks(id, 0).value().getTasks(0),
+              task -> task.getProgress().getFinished());
+    });
   }
 
   @Test

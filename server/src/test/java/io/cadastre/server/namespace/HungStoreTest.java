@@ -189,10 +189,9 @@ class HungStoreTest {
     await().until(() -> waiting.stream().filter(call -> !call.isDone()).count() == 10);
     assertThat(waiting)
         .filteredOn(CompletableFuture::isDone)
-        .allSatisfy(
-            call ->
-                assertThatThrownBy(call::join)
-                    .hasRootCauseMessage("Too many calls are waiting for the store of /hung"));
+        .allSatisfy(call ->
+            assertThatThrownBy(call::join)
+                .hasRootCauseMessage("Too many calls are waiting for the store of /hung"));
     assertThat(client.exists("/well/f", AT_ONCE).value()).isTrue();
     assertThat(waiting).filteredOn(call -> !call.isDone()).hasSize(10);
     // Another user may still wait. The calls of one frame run in order, so this one has started.
@@ -224,14 +223,13 @@ class HungStoreTest {
     }
     assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(800));
     assertThat(master.http("/metrics")).contains("cadastre_ufs_rate_wait_micros");
-    assertThatThrownBy(
-            () ->
-                client.mount(
-                    "/bad",
-                    well.uri(),
-                    MountOptions.DEFAULT
-                        .withShared(true)
-                        .withProperties(Map.of("requests.per.second", "none"))))
+    assertThatThrownBy(() ->
+            client.mount(
+                "/bad",
+                well.uri(),
+                MountOptions.DEFAULT
+                    .withShared(true)
+                    .withProperties(Map.of("requests.per.second", "none"))))
         .isInstanceOfSatisfying(
             MetadataException.class,
             e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT));

@@ -40,11 +40,10 @@ class InvalidateTest {
   private List<String> files() {
     List<String> files = new ArrayList<>();
     try (ListStream pages = users.admin.list("/m/d", ListOptions.DEFAULT.withRecursive(true))) {
-      pages.forEachRemaining(
-          page ->
-              page.entries().stream()
-                  .filter(entry -> entry.getKind() == InodeKind.FILE)
-                  .forEach(entry -> files.add(entry.getPath().substring("/m/d/".length()))));
+      pages.forEachRemaining(page ->
+          page.entries().stream()
+              .filter(entry -> entry.getKind() == InodeKind.FILE)
+              .forEach(entry -> files.add(entry.getPath().substring("/m/d/".length()))));
     }
     return files;
   }

@@ -161,11 +161,10 @@ class DialerTest {
     await()
         .pollInSameThread()
         .pollDelay(Duration.ZERO)
-        .until(
-            () -> {
-              runAll(callbacks);
-              return !ends.isEmpty();
-            });
+        .until(() -> {
+          runAll(callbacks);
+          return !ends.isEmpty();
+        });
     assertThat(ends)
         .extracting(status -> StatusMapper.fromStatus(status, null).code())
         .containsExactly(ErrorCode.UNAVAILABLE);

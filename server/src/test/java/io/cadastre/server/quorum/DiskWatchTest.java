@@ -98,13 +98,12 @@ class DiskWatchTest {
 
       // The command retries until its time is up, and then names the reason.
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(
-                          new Shell(directory, master.address())
-                              .run("--timeout", "1s", "fs", "mkdir", "/after")
-                              .err())
-                      .contains("cadastre.master.disk.free.min"));
+          .untilAsserted(() ->
+              assertThat(
+                      new Shell(directory, master.address())
+                          .run("--timeout", "1s", "fs", "mkdir", "/after")
+                          .err())
+                  .contains("cadastre.master.disk.free.min"));
 
       space.set(100_000_000);
       // The client tries again until it is taken.

@@ -83,10 +83,9 @@ class FollowerReadsTest {
   private void awaitAllAnswer() {
     await()
         .ignoreException(StatusRuntimeException.class)
-        .until(
-            () ->
-                IntStream.range(0, MasterCluster.SIZE)
-                    .noneMatch(master -> ask(master, mounts()).hasError()));
+        .until(() ->
+            IntStream.range(0, MasterCluster.SIZE)
+                .noneMatch(master -> ask(master, mounts()).hasError()));
   }
 
   @AfterAll
@@ -301,10 +300,9 @@ class FollowerReadsTest {
     }
     CallRequest.Builder bounded = mounts().setReadLevel(ReadLevel.BOUNDED);
     await()
-        .untilAsserted(
-            () ->
-                assertThat(ask(left, bounded.clone().setBoundMillis(500)).getError().getCode())
-                    .isEqualTo("UNAVAILABLE"));
+        .untilAsserted(() ->
+            assertThat(ask(left, bounded.clone().setBoundMillis(500)).getError().getCode())
+                .isEqualTo("UNAVAILABLE"));
     assertThat(ask(left, bounded.clone().setBoundMillis(120_000)).hasError()).isFalse();
     // A read that waited for this timeout would outlast the test.
     CallResponse refused = ask(left, mounts().setTimeoutMillis(600_000));
@@ -341,11 +339,10 @@ class FollowerReadsTest {
                   found.getError(),
                   listed.getError(),
                   ask(0, mounts().setReadLevel(level)).getError()))
-          .allSatisfy(
-              error -> {
-                assertThat(error.getCode()).isEqualTo("UNAVAILABLE");
-                assertThat(error.getMessage()).contains("no namespace yet");
-              });
+          .allSatisfy(error -> {
+            assertThat(error.getCode()).isEqualTo("UNAVAILABLE");
+            assertThat(error.getMessage()).contains("no namespace yet");
+          });
     }
   }
 }

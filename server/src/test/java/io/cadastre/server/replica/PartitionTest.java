@@ -157,13 +157,12 @@ class PartitionTest {
     // A pause of this machine can depose the leader just before it is isolated.
     await()
         .pollInSameThread()
-        .untilAsserted(
-            () -> {
-              isolateVictimAsLeader();
-              String path = "/unseen-" + sequence;
-              commit(mkdir(path));
-              assertIsStale(call(VICTIM, exists(path)));
-            });
+        .untilAsserted(() -> {
+          isolateVictimAsLeader();
+          String path = "/unseen-" + sequence;
+          commit(mkdir(path));
+          assertIsStale(call(VICTIM, exists(path)));
+        });
   }
 
   private void isolateVictimAsLeader() {

@@ -131,11 +131,10 @@ class ReadBarriersTest {
     }
     await()
         .atMost(PATIENCE)
-        .until(
-            () -> {
-              barriers.sweep();
-              return late.isDone();
-            });
+        .until(() -> {
+          barriers.sweep();
+          return late.isDone();
+        });
     assertThatThrownBy(late::join)
         .hasCauseInstanceOf(MetadataException.class)
         .hasMessageContaining("the line is cut");

@@ -127,12 +127,11 @@ class AuditedRequestsTest {
 
   private void assertAudited(String line) {
     await()
-        .untilAsserted(
-            () ->
-                assertThat(audited)
-                    .singleElement()
-                    .asString()
-                    .matches(".*" + FROM + line + " micros=\\d+"));
+        .untilAsserted(() ->
+            assertThat(audited)
+                .singleElement()
+                .asString()
+                .matches(".*" + FROM + line + " micros=\\d+"));
     audited.clear();
   }
 

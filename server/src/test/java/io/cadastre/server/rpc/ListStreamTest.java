@@ -177,12 +177,11 @@ class ListStreamTest {
     assertThat(names()).containsExactly("a", "b");
     assertFree(views);
     await()
-        .untilAsserted(
-            () ->
-                assertThat(audited)
-                    .singleElement()
-                    .asString()
-                    .contains("user=admin from=test op=list path=/d result=LEFT "));
+        .untilAsserted(() ->
+            assertThat(audited)
+                .singleElement()
+                .asString()
+                .contains("user=admin from=test op=list path=/d result=LEFT "));
   }
 
   @Test
@@ -246,11 +245,10 @@ class ListStreamTest {
     open(views);
 
     await()
-        .untilAsserted(
-            () -> {
-              views.sweep();
-              assertThat(views.size()).isZero();
-            });
+        .untilAsserted(() -> {
+          views.sweep();
+          assertThat(views.size()).isZero();
+        });
 
     assertThat(error()).isEqualTo("VIEW_EXPIRED");
     assertThat(reader.completed).isTrue();

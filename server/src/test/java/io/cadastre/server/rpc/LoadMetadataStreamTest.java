@@ -53,12 +53,11 @@ class LoadMetadataStreamTest {
   private void assertEnded(String result) {
     await().until(run.done()::isDone);
     await()
-        .untilAsserted(
-            () ->
-                assertThat(audited)
-                    .singleElement()
-                    .asString()
-                    .contains("op=load_metadata path=/m result=" + result + " "));
+        .untilAsserted(() ->
+            assertThat(audited)
+                .singleElement()
+                .asString()
+                .contains("op=load_metadata path=/m result=" + result + " "));
   }
 
   private void assertTold(String code) {

@@ -28,10 +28,9 @@ class LostQuorumTest {
         IntStream.range(0, 200).forEach(i -> client.createDirectory("/d" + i));
         // The two others alone may have been the majority.
         await()
-            .until(
-                () ->
-                    cluster.master(LEFT).look(AppliedView::stateIndex).orElseThrow()
-                        >= client.lastSeenIndex());
+            .until(() ->
+                cluster.master(LEFT).look(AppliedView::stateIndex).orElseThrow()
+                    >= client.lastSeenIndex());
       }
       cluster.killAll();
       String dir = cluster.storage(LEFT).toString();

@@ -114,27 +114,25 @@ class MemberChangesTest {
       write(client, "three-again");
       assertEqualStates(client);
       await()
-          .untilAsserted(
-              () -> {
-                QuorumMember back = asked(client, name);
-                assertThat(back.getState()).isEqualTo("serving");
-                assertThat(back.getVoter()).isTrue();
-                assertThat(back.getBehindEntries()).isZero();
-                assertThat(back.getVersion()).isNotEmpty();
-                assertThat(back.getCommit()).isEqualTo("unknown");
-                assertThat(back.getDiskFreeBytes()).isPositive();
-                assertThat(back.getDiskUsedBytes()).isPositive();
-              });
+          .untilAsserted(() -> {
+            QuorumMember back = asked(client, name);
+            assertThat(back.getState()).isEqualTo("serving");
+            assertThat(back.getVoter()).isTrue();
+            assertThat(back.getBehindEntries()).isZero();
+            assertThat(back.getVersion()).isNotEmpty();
+            assertThat(back.getCommit()).isEqualTo("unknown");
+            assertThat(back.getDiskFreeBytes()).isPositive();
+            assertThat(back.getDiskUsedBytes()).isPositive();
+          });
 
       // Its vote and its log count: without it the two that run would be no majority.
       cluster.kill(other(cluster, lost));
       write(client, "with-the-new-one");
       await()
-          .untilAsserted(
-              () ->
-                  assertThatThrownBy(() -> preview(client, request().setRemove(name)))
-                      .isInstanceOf(MetadataException.class)
-                      .hasMessageContaining("no leader could be elected"));
+          .untilAsserted(() ->
+              assertThatThrownBy(() -> preview(client, request().setRemove(name)))
+                  .isInstanceOf(MetadataException.class)
+                  .hasMessageContaining("no leader could be elected"));
       assertThat(cluster.halted()).isEmpty();
     }
   }

@@ -34,10 +34,9 @@ class UnwellMemberTest {
   }
 
   private static void awaitLeaderWarning(MasterCluster cluster, String start) {
-    eventually(
-        () ->
-            assertThat(cluster.master(cluster.leader()).health().warnings())
-                .anyMatch(warning -> warning.startsWith(start)));
+    eventually(() ->
+        assertThat(cluster.master(cluster.leader()).health().warnings())
+            .anyMatch(warning -> warning.startsWith(start)));
   }
 
   @Test
@@ -55,21 +54,20 @@ class UnwellMemberTest {
         eventually(() -> assertThat(follower.health().state()).isEqualTo("stalled"));
         assertThat(follower.health().ready()).isFalse();
         awaitLeaderWarning(cluster, name + " is behind");
-        eventually(
-            () -> {
-              InProcessMaster leader = cluster.master(cluster.leader());
-              assertThat(leader.gauge(MetricNames.RAFT_FOLLOWER_STALLED, name)).isOne();
-              assertThat(follower.gauge(MetricNames.HEALTH_READY)).isZero();
-              assertThat(follower.gauge(MetricNames.HEALTH_WARNINGS, "MEMBER_STALLED")).isOne();
-              assertThat(shell.run("quorum", "info").out()).contains("stalled");
-              Said health = shell.run("health");
-              assertThat(health.exit()).isEqualTo(7);
-              assertThat(health.out())
-                  .contains(
-                      name + " is not serving: it is stalled",
-                      "Warning: " + name + ": This master is behind the leader");
-              shell.run("quorum", "wait", name, "--timeout", "1s").refuses(5, "it is stalled");
-            });
+        eventually(() -> {
+          InProcessMaster leader = cluster.master(cluster.leader());
+          assertThat(leader.gauge(MetricNames.RAFT_FOLLOWER_STALLED, name)).isOne();
+          assertThat(follower.gauge(MetricNames.HEALTH_READY)).isZero();
+          assertThat(follower.gauge(MetricNames.HEALTH_WARNINGS, "MEMBER_STALLED")).isOne();
+          assertThat(shell.run("quorum", "info").out()).contains("stalled");
+          Said health = shell.run("health");
+          assertThat(health.exit()).isEqualTo(7);
+          assertThat(health.out())
+              .contains(
+                  name + " is not serving: it is stalled",
+                  "Warning: " + name + ": This master is behind the leader");
+          shell.run("quorum", "wait", name, "--timeout", "1s").refuses(5, "it is stalled");
+        });
       } finally {
         repaired.complete(null);
       }
@@ -91,13 +89,12 @@ class UnwellMemberTest {
           .until(() -> reader.health().role().equals("READER") && reader.health().ready());
       cluster.kill(member);
       awaitLeaderWarning(cluster, name + " is down");
-      eventually(
-          () ->
-              assertThat(
-                      cluster
-                          .master(cluster.leader())
-                          .gauge(MetricNames.RAFT_FOLLOWER_SILENT_SECONDS, name))
-                  .isGreaterThanOrEqualTo(10));
+      eventually(() ->
+          assertThat(
+                  cluster
+                      .master(cluster.leader())
+                      .gauge(MetricNames.RAFT_FOLLOWER_SILENT_SECONDS, name))
+              .isGreaterThanOrEqualTo(10));
 
       cluster.startAll();
       eventually(() -> assertThat(cluster.master(member).health().ready()).isTrue());
@@ -134,13 +131,12 @@ class UnwellMemberTest {
       eventually(() -> assertThat(rolledBack.health().state()).isEqualTo("rolled back"));
       assertThat(rolledBack.health().ready()).isFalse();
       assertThat(rolledBack.health().warnings()).anyMatch(text -> text.contains("does not vote"));
-      eventually(
-          () -> {
-            Said health = shell.run("health", "--timeout", "2s");
-            assertThat(health.exit()).isEqualTo(5);
-            assertThat(health.err())
-                .containsPattern("Warning: " + MasterCluster.name(old) + ": .*does not vote");
-          });
+      eventually(() -> {
+        Said health = shell.run("health", "--timeout", "2s");
+        assertThat(health.exit()).isEqualTo(5);
+        assertThat(health.err())
+            .containsPattern("Warning: " + MasterCluster.name(old) + ": .*does not vote");
+      });
 
       cluster.killAll();
       shell.run("quorum", "recover", "--dir", cluster.storage(best).toString(), "--yes").succeeds();

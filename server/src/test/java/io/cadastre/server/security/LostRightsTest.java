@@ -169,14 +169,12 @@ class LostRightsTest {
 
   private void awaitCallsInProgress(int count) {
     await()
-        .until(
-            () ->
-                master
-                    .http("/metrics")
-                    .lines()
-                    .anyMatch(
-                        line ->
-                            line.matches("cadastre_calls_in_progress\\S* " + count + "(\\.0)?")));
+        .until(() ->
+            master
+                .http("/metrics")
+                .lines()
+                .anyMatch(
+                    line -> line.matches("cadastre_calls_in_progress\\S* " + count + "(\\.0)?")));
   }
 
   @ParameterizedTest
@@ -209,9 +207,8 @@ class LostRightsTest {
             get("changes?path=" + feed + "&wait=60s&from=" + position),
             outcome(() -> alice.feeds().read(feed, position, 10, WAIT)),
             get("list?path=" + mounted + "/list"),
-            outcome(
-                () ->
-                    drain(alice.list(mounted + "/grpc", ListOptions.DEFAULT.withRecursive(true)))),
+            outcome(() ->
+                drain(alice.list(mounted + "/grpc", ListOptions.DEFAULT.withRecursive(true)))),
             get("diff?path=" + mounted + "/diff"),
             get("status?path=" + mounted + "/stat/secret"),
             get("status?path=" + mounted + "/stat/absent"),
@@ -223,10 +220,8 @@ class LostRightsTest {
     gates.forEach(Gate::release);
 
     assertThat(requests.stream().map(CompletableFuture::join))
-        .allSatisfy(
-            response ->
-                assertThat(response)
-                    .containsAnyOf(loss.code.name(), "The groups of 'alice' changed"));
+        .allSatisfy(response ->
+            assertThat(response).containsAnyOf(loss.code.name(), "The groups of 'alice' changed"));
     assertThat(store.exists(team + "/stat/new")).isFalse();
   }
 

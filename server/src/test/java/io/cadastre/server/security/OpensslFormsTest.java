@@ -192,10 +192,9 @@ class OpensslFormsTest {
     Files.write(masterFiles.certificate().orElseThrow(), OpensslFiles.bytes("P-521.crt"));
     Files.write(masterFiles.key().orElseThrow(), OpensslFiles.bytes("P-521.key"));
     await()
-        .untilAsserted(
-            () ->
-                assertThat(get(master, user, "/health").body())
-                    .contains("still uses its previous certificate", "type EC P-521"));
+        .untilAsserted(() ->
+            assertThat(get(master, user, "/health").body())
+                .contains("still uses its previous certificate", "type EC P-521"));
     assertEveryPortAccepts(master, user);
   }
 
@@ -248,10 +247,9 @@ class OpensslFormsTest {
     ManagedChannel channel = Grpc.newChannelBuilder(master.address(), credentials).build();
     try {
       Throwable failure =
-          catchThrowable(
-              () ->
-                  AdminServiceGrpc.newBlockingStub(channel)
-                      .getNodeInfo(NodeInfoRequest.getDefaultInstance()));
+          catchThrowable(() ->
+              AdminServiceGrpc.newBlockingStub(channel)
+                  .getNodeInfo(NodeInfoRequest.getDefaultInstance()));
       return AddressTrouble.of(StatusMapper.fromStatus(failure), true);
     } finally {
       channel.shutdownNow();

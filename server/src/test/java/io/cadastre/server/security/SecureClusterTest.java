@@ -190,16 +190,15 @@ class SecureClusterTest {
         MetadataClient alice = user("alice", "staff").build()) {
       refused(ErrorCode.PERMISSION_DENIED, "requires an operator", () -> alice.admin().top(top));
       await()
-          .untilAsserted(
-              () -> {
-                assertThat(operator.admin().top(top).getMastersList())
-                    .hasSize(MasterCluster.SIZE)
-                    .allMatch(master -> master.getWindowMillis() > 0);
-                refused(
-                    ErrorCode.NOT_FOUND,
-                    "is not running",
-                    () -> alice.pinnedTo(cluster.address(0)).admin().cancelCall("1@m2"));
-              });
+          .untilAsserted(() -> {
+            assertThat(operator.admin().top(top).getMastersList())
+                .hasSize(MasterCluster.SIZE)
+                .allMatch(master -> master.getWindowMillis() > 0);
+            refused(
+                ErrorCode.NOT_FOUND,
+                "is not running",
+                () -> alice.pinnedTo(cluster.address(0)).admin().cancelCall("1@m2"));
+          });
     }
   }
 
@@ -294,18 +293,16 @@ class SecureClusterTest {
     Shell shell = shell();
     write("groups", GROUPS + "auditors = typist\n");
     await()
-        .untilAsserted(
-            () ->
-                assertThat(shell.run("security", "whoami").succeeds().out())
-                    .contains("user: typist", "groups: admins, auditors", "superuser: yes"));
+        .untilAsserted(() ->
+            assertThat(shell.run("security", "whoami").succeeds().out())
+                .contains("user: typist", "groups: admins, auditors", "superuser: yes"));
     write("groups", "auditors: typist\n");
     await()
-        .untilAsserted(
-            () ->
-                assertThat(shell.run("health").succeeds().out())
-                    .contains(
-                        "line 1: expected GROUP = USER",
-                        "cadastre.security.impersonators can act as superusers"));
+        .untilAsserted(() ->
+            assertThat(shell.run("health").succeeds().out())
+                .contains(
+                    "line 1: expected GROUP = USER",
+                    "cadastre.security.impersonators can act as superusers"));
     write("groups", GROUPS);
   }
 
@@ -422,12 +419,9 @@ class SecureClusterTest {
       for (MetadataClient master : open) {
         await()
             .pollInterval(Duration.ofMillis(10))
-            .untilAsserted(
-                () ->
-                    refused(
-                        ErrorCode.UNAUTHENTICATED,
-                        "Token " + id,
-                        () -> master.getStatus("/by-hive")));
+            .untilAsserted(() ->
+                refused(
+                    ErrorCode.UNAUTHENTICATED, "Token " + id, () -> master.getStatus("/by-hive")));
       }
     }
   }
@@ -439,13 +433,11 @@ class SecureClusterTest {
     try (MetadataClient monitor = holder(write("monitor.token", created.out()))) {
       await()
           .ignoreException(MetadataException.class)
-          .untilAsserted(
-              () -> {
-                assertThat(monitor.admin().quorum().getMembersList()).hasSize(MasterCluster.SIZE);
-                assertThat(monitor.admin().nodeInfos())
-                    .allMatch(
-                        answer -> answer.info().filter(info -> info.getPid() > 0).isPresent());
-              });
+          .untilAsserted(() -> {
+            assertThat(monitor.admin().quorum().getMembersList()).hasSize(MasterCluster.SIZE);
+            assertThat(monitor.admin().nodeInfos())
+                .allMatch(answer -> answer.info().filter(info -> info.getPid() > 0).isPresent());
+          });
     }
   }
 
@@ -491,13 +483,10 @@ class SecureClusterTest {
 
       admin.revokeToken(token.id());
       await()
-          .until(
-              () ->
-                  http.send(
-                              by(token, 0, "/v1/status?path=/"),
-                              HttpResponse.BodyHandlers.discarding())
-                          .statusCode()
-                      == 401);
+          .until(() ->
+              http.send(by(token, 0, "/v1/status?path=/"), HttpResponse.BodyHandlers.discarding())
+                      .statusCode()
+                  == 401);
 
       try (BufferedReader lines =
           new BufferedReader(new InputStreamReader(listing.body(), StandardCharsets.UTF_8))) {

@@ -96,11 +96,9 @@ class SecureJoinTest {
         assertThat(second.health().state()).as("nobody has asked for it").isEqualTo("fetching 0 %");
 
         await()
-            .untilAsserted(
-                () ->
-                    assertThat(second.health().warnings())
-                        .anyMatch(
-                            text -> text.contains("No master serves a checkpoint to m2 (m1: ")));
+            .untilAsserted(() ->
+                assertThat(second.health().warnings())
+                    .anyMatch(text -> text.contains("No master serves a checkpoint to m2 (m1: ")));
 
         admin.run("quorum", "add", place, "--yes", "--timeout", "90s").succeeds();
 

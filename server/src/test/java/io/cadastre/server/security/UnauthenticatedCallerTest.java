@@ -199,11 +199,10 @@ class UnauthenticatedCallerTest {
           MountOptions.DEFAULT.withProperties(Map.of("file.events", "true")));
     }
     await()
-        .untilAsserted(
-            () ->
-                assertThat(get(admin, "/metrics").body())
-                    .contains("mount=\"/payroll\"")
-                    .containsPattern("source=\".*payroll"));
+        .untilAsserted(() ->
+            assertThat(get(admin, "/metrics").body())
+                .contains("mount=\"/payroll\"")
+                .containsPattern("source=\".*payroll"));
 
     assertThat(get(anonymous, "/metrics").body())
         .contains("mount=\"hidden-", "source=\"hidden-")

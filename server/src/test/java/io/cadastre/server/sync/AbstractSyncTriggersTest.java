@@ -222,15 +222,13 @@ public abstract class AbstractSyncTriggersTest {
     List<String> entries = new ArrayList<>();
     try (ListStream pages =
         client.list(directory, ListOptions.DEFAULT.withRecursive(recursive).withRead(options))) {
-      pages.forEachRemaining(
-          page ->
-              page.entries()
-                  .forEach(
-                      entry ->
-                          entries.add(
-                              text(
-                                  recursive ? entry.getPath() : directory + "/" + entry.getName(),
-                                  entry))));
+      pages.forEachRemaining(page ->
+          page.entries()
+              .forEach(entry ->
+                  entries.add(
+                      text(
+                          recursive ? entry.getPath() : directory + "/" + entry.getName(),
+                          entry))));
     }
     entries.sort(null);
     return entries;
@@ -484,11 +482,10 @@ public abstract class AbstractSyncTriggersTest {
   void aScheduleSeesAllThoughNobodyReads() {
     client.setPolicy(path, Map.of(SCHEDULE, "1s"));
     Awaitility.await()
-        .until(
-            () -> {
-              time.advance(Duration.ofSeconds(1));
-              return known().equals(expected(NOW));
-            });
+        .until(() -> {
+          time.advance(Duration.ofSeconds(1));
+          return known().equals(expected(NOW));
+        });
     client.unsetPolicy(path, List.of(SCHEDULE));
     isKnown(NOW);
   }

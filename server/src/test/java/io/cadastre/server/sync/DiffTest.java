@@ -105,12 +105,11 @@ class DiffTest {
     Difference difference = found.get(0);
     assertThat(difference.getInStore()).isEqualTo(InodeKind.FILE);
     assertThat(difference.getFieldsList())
-        .anySatisfy(
-            field -> {
-              assertThat(field.getName()).isEqualTo("size");
-              assertThat(field.getInNamespace()).isEqualTo("1");
-              assertThat(field.getInStore()).isEqualTo("20");
-            });
+        .anySatisfy(field -> {
+          assertThat(field.getName()).isEqualTo("size");
+          assertThat(field.getInNamespace()).isEqualTo("1");
+          assertThat(field.getInStore()).isEqualTo("20");
+        });
   }
 
   @Test
@@ -168,14 +167,13 @@ class DiffTest {
       }
     }
     sync.store.faults().on(StoreOperation.LIST).under("many").delay(java.time.Duration.ofMillis(5));
-    assertThatThrownBy(
-            () ->
-                sync.client.diff(
-                    "/m",
-                    true,
-                    difference -> {
-                      throw new IllegalStateException("enough");
-                    }))
+    assertThatThrownBy(() ->
+            sync.client.diff(
+                "/m",
+                true,
+                difference -> {
+                  throw new IllegalStateException("enough");
+                }))
         .hasMessage("enough");
     untilNoSyncRuns();
     assertThat(sync.store.requests(StoreOperation.LIST)).isLessThan(250);
@@ -183,12 +181,11 @@ class DiffTest {
 
   private void untilNoSyncRuns() {
     await()
-        .untilAsserted(
-            () ->
-                assertThat(sync.master.http("/metrics"))
-                    .contains(
-                        "cadastre_sync_threads_busy{kind=\"recursive\"} 0\n",
-                        "cadastre_sync_threads_busy{kind=\"single\"} 0\n"));
+        .untilAsserted(() ->
+            assertThat(sync.master.http("/metrics"))
+                .contains(
+                    "cadastre_sync_threads_busy{kind=\"recursive\"} 0\n",
+                    "cadastre_sync_threads_busy{kind=\"single\"} 0\n"));
   }
 
   @Test

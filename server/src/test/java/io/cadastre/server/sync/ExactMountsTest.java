@@ -114,9 +114,8 @@ class ExactMountsTest {
 
   private void awaitEvents(String state) {
     await()
-        .until(
-            () ->
-                sync.client.listMounts().value().getMounts(0).getEvents().getState().equals(state));
+        .until(() ->
+            sync.client.listMounts().value().getMounts(0).getEvents().getState().equals(state));
   }
 
   @Test

@@ -78,13 +78,12 @@ class FlatResumeTest {
     store
         .faults()
         .on(StoreOperation.FLAT_PAGE)
-        .run(
-            () -> {
-              if (pagesLeft.getAndDecrement() <= 0) {
-                throw new UfsException(Kind.UNKNOWN, "injected outage");
-              }
-              pagesServed.incrementAndGet();
-            });
+        .run(() -> {
+          if (pagesLeft.getAndDecrement() <= 0) {
+            throw new UfsException(Kind.UNKNOWN, "injected outage");
+          }
+          pagesServed.incrementAndGet();
+        });
   }
 
   private static void await(Callable<Boolean> condition) {
@@ -115,12 +114,11 @@ class FlatResumeTest {
   }
 
   private void awaitOutage(long id) {
-    await(
-        () -> {
-          LoadTask task = task(id);
-          return task.getEndedMillis() > 0
-              || (pagesLeft.get() < 0 && !task.getProgress().getRetryReason().isEmpty());
-        });
+    await(() -> {
+      LoadTask task = task(id);
+      return task.getEndedMillis() > 0
+          || (pagesLeft.get() < 0 && !task.getProgress().getRetryReason().isEmpty());
+    });
   }
 
   /** Lets the leader journal how far the load is when the store begins to fail. */

@@ -69,12 +69,11 @@ class FlatSyncTest {
     store
         .faults()
         .on(StoreOperation.LIST_FLAT)
-        .run(
-            () -> {
-              synchronized (removal) {
-                removal.run();
-              }
-            });
+        .run(() -> {
+          synchronized (removal) {
+            removal.run();
+          }
+        });
   }
 
   private long known() {

@@ -59,11 +59,10 @@ class LocalStoreFixture implements StoreFixture {
 
   @Override
   public void write(String path, int size) {
-    doing(
-        () -> {
-          Files.createDirectories(root.resolve(path).getParent());
-          Files.write(root.resolve(path), new byte[size]);
-        });
+    doing(() -> {
+      Files.createDirectories(root.resolve(path).getParent());
+      Files.write(root.resolve(path), new byte[size]);
+    });
   }
 
   @Override
@@ -73,17 +72,16 @@ class LocalStoreFixture implements StoreFixture {
 
   @Override
   public void remove(String path) {
-    doing(
-        () -> {
-          List<Path> below = new ArrayList<>();
-          try (Stream<Path> found = Files.walk(root.resolve(path))) {
-            found.forEach(below::add);
-          }
-          Collections.reverse(below);
-          for (Path entry : below) {
-            Files.delete(entry);
-          }
-        });
+    doing(() -> {
+      List<Path> below = new ArrayList<>();
+      try (Stream<Path> found = Files.walk(root.resolve(path))) {
+        found.forEach(below::add);
+      }
+      Collections.reverse(below);
+      for (Path entry : below) {
+        Files.delete(entry);
+      }
+    });
   }
 
   @Override
@@ -114,14 +112,13 @@ class LocalStoreFixture implements StoreFixture {
 
   @Override
   public void chown(String path, String owner, String group) {
-    doing(
-        () -> {
-          var users = root.getFileSystem().getUserPrincipalLookupService();
-          PosixFileAttributeView view =
-              Files.getFileAttributeView(root.resolve(path), PosixFileAttributeView.class);
-          view.setOwner(users.lookupPrincipalByName(owner));
-          view.setGroup(users.lookupPrincipalByGroupName(group));
-        });
+    doing(() -> {
+      var users = root.getFileSystem().getUserPrincipalLookupService();
+      PosixFileAttributeView view =
+          Files.getFileAttributeView(root.resolve(path), PosixFileAttributeView.class);
+      view.setOwner(users.lookupPrincipalByName(owner));
+      view.setGroup(users.lookupPrincipalByGroupName(group));
+    });
   }
 
   @Override

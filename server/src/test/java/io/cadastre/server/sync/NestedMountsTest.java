@@ -171,11 +171,8 @@ class NestedMountsTest {
     CompletableFuture<Boolean> second =
         CompletableFuture.supplyAsync(() -> sync.client.exists("/m/a/f", AT_ONCE).value());
     await()
-        .until(
-            () ->
-                sync.master
-                    .http("/metrics")
-                    .contains("\ncadastre_sync_waiting{kind=\"single\"} 1\n"));
+        .until(() ->
+            sync.master.http("/metrics").contains("\ncadastre_sync_waiting{kind=\"single\"} 1\n"));
     sync.client.unmount("/m");
     sync.client.mount("/m", nested.uri(), MountOptions.DEFAULT);
     gate.release();

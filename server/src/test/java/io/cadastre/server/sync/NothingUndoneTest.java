@@ -198,11 +198,10 @@ class NothingUndoneTest {
         .on(StoreOperation.LIST)
         .at("p/q")
         .times(1)
-        .run(
-            () -> {
-              sync.client.rename("/m/p/q", "/m/p/away", false);
-              sync.client.rename("/m/p/other", "/m/p/q", false);
-            });
+        .run(() -> {
+          sync.client.rename("/m/p/q", "/m/p/away", false);
+          sync.client.rename("/m/p/other", "/m/p/q", false);
+        });
     Gate gate = sync.store.faults().on(StoreOperation.PAGE).at("p/q").times(1).pauseAfter();
     CompletableFuture<LoadMetadataProgress> run =
         CompletableFuture.supplyAsync(() -> sync.load("/m/p", ALL_AGAIN));

@@ -81,12 +81,11 @@ class ParallelSyncTest {
       try {
         gates.get(0).awaitArrival();
         await()
-            .untilAsserted(
-                () ->
-                    assertThat(
-                            Series.value(
-                                sync.master.http("/metrics"), "cadastre_sync_status_cache_entries"))
-                        .isEqualTo(5_000));
+            .untilAsserted(() ->
+                assertThat(
+                        Series.value(
+                            sync.master.http("/metrics"), "cadastre_sync_status_cache_entries"))
+                    .isEqualTo(5_000));
       } finally {
         gates.forEach(Gate::release);
       }
@@ -187,12 +186,11 @@ class ParallelSyncTest {
       sync.start();
       AtomicBoolean done = new AtomicBoolean();
       CompletableFuture<Void> callers =
-          CompletableFuture.runAsync(
-              () -> {
-                while (!done.get()) {
-                  sync.exists("/m");
-                }
-              });
+          CompletableFuture.runAsync(() -> {
+            while (!done.get()) {
+              sync.exists("/m");
+            }
+          });
       try {
         assertThat(sync.load("/m", ALL).getCreated()).isEqualTo(4_007);
         assertThat(sync.load("/m", ALL_AGAIN).getUnchanged()).isEqualTo(4_008);

@@ -43,21 +43,19 @@ final class RandomTrees {
     List<String> entries = new ArrayList<>();
     try (ListStream pages =
         sync.client.list(path, ListOptions.DEFAULT.withRecursive(true).withRead(KNOWN))) {
-      pages.forEachRemaining(
-          page ->
-              page.entries()
-                  .forEach(
-                      entry ->
-                          entries.add(
-                              entry.getPath()
-                                  + " "
-                                  + entry.getKind()
-                                  + " "
-                                  + entry.getSize()
-                                  + " "
-                                  + entry.getMode()
-                                  + " "
-                                  + entry.getFingerprint())));
+      pages.forEachRemaining(page ->
+          page.entries()
+              .forEach(entry ->
+                  entries.add(
+                      entry.getPath()
+                          + " "
+                          + entry.getKind()
+                          + " "
+                          + entry.getSize()
+                          + " "
+                          + entry.getMode()
+                          + " "
+                          + entry.getFingerprint())));
     }
     return entries;
   }

@@ -72,15 +72,14 @@ class ReadLookupsTest {
     sync.load("/m", ALL_AGAIN);
     // A short listing relies on journaled marks, and the leader journals them with a delay.
     await()
-        .until(
-            () ->
-                !sync.master
-                    .reads()
-                    .mayNeedSync(
-                        need(
-                            NEVER_AGAIN + DIRECTORY,
-                            SyncDepth.CHILDREN,
-                            SyncOptions.getDefaultInstance())));
+        .until(() ->
+            !sync.master
+                .reads()
+                .mayNeedSync(
+                    need(
+                        NEVER_AGAIN + DIRECTORY,
+                        SyncDepth.CHILDREN,
+                        SyncOptions.getDefaultInstance())));
   }
 
   @AfterAll

@@ -135,10 +135,9 @@ class RunsThatMeetTest {
         .on(StoreOperation.LIST)
         .at("d")
         .times(1)
-        .run(
-            () -> {
-              throw new NoClassDefFoundError("injected");
-            });
+        .run(() -> {
+          throw new NoClassDefFoundError("injected");
+        });
     assertThatThrownBy(() -> sync.client.withRetries(false).list("/m/d", atOnce()).next())
         .isInstanceOfSatisfying(
             MetadataException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INTERNAL));

@@ -78,9 +78,8 @@ public final class SyncFixture implements AutoCloseable {
     marks.add(Records.mark(Depth.ALL, entries.get(0).getId(), Marks.OLDEST_MILLIS, index));
     entries.stream()
         .filter(entry -> entry.getKind() == InodeKind.DIRECTORY)
-        .forEach(
-            entry ->
-                marks.add(Records.mark(Depth.CHILDREN, entry.getId(), Marks.OLDEST_MILLIS, index)));
+        .forEach(entry ->
+            marks.add(Records.mark(Depth.CHILDREN, entry.getId(), Marks.OLDEST_MILLIS, index)));
     master.journal(marks);
   }
 
@@ -127,11 +126,10 @@ public final class SyncFixture implements AutoCloseable {
         .faults()
         .on(StoreOperation.RENAME)
         .times(1)
-        .run(
-            () -> {
-              store.remove(destination);
-              throw new UfsException(UfsException.Kind.DENIED, "denied").afterChange("half done");
-            });
+        .run(() -> {
+          store.remove(destination);
+          throw new UfsException(UfsException.Kind.DENIED, "denied").afterChange("half done");
+        });
     store.faults().on(StoreOperation.RENAME).fail(UfsException.Kind.DENIED);
   }
 }

@@ -301,9 +301,8 @@ class SyncMarksTest {
     assertThat(listAsks("/m/a/b/c")).isFalse();
     long age = System.currentTimeMillis() - compared;
     assertThat(
-            asks(
-                () ->
-                    sync.names("/m/a/b/c", ReadOptions.DEFAULT.withSyncIntervalMillis(age - 500))))
+            asks(() ->
+                sync.names("/m/a/b/c", ReadOptions.DEFAULT.withSyncIntervalMillis(age - 500))))
         .isTrue();
   }
 

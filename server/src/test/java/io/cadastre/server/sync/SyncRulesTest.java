@@ -82,11 +82,10 @@ class SyncRulesTest {
     List<String> files = new ArrayList<>();
     try (ListStream pages =
         sync.client.list(path, ListOptions.DEFAULT.withRecursive(true).withRead(options))) {
-      pages.forEachRemaining(
-          page ->
-              page.entries().stream()
-                  .filter(entry -> entry.getKind() == InodeKind.FILE)
-                  .forEach(entry -> files.add(entry.getName())));
+      pages.forEachRemaining(page ->
+          page.entries().stream()
+              .filter(entry -> entry.getKind() == InodeKind.FILE)
+              .forEach(entry -> files.add(entry.getName())));
     }
     return files;
   }
@@ -443,12 +442,11 @@ class SyncRulesTest {
     Gate slow = holdResponse(StoreOperation.STATUS, "t/day/old");
     // The client would retry an error, but it returns a stale result.
     CompletableFuture<String> staleReason =
-        supplyAsync(
-            () ->
-                sync.client
-                    .exists("/m/t/day/old", AT_ONCE.withAllowStale(true))
-                    .served()
-                    .staleReason());
+        supplyAsync(() ->
+            sync.client
+                .exists("/m/t/day/old", AT_ONCE.withAllowStale(true))
+                .served()
+                .staleReason());
     slow.awaitArrival();
     sync.store.remove("t");
     sync.store.write("t", 1);
@@ -521,12 +519,11 @@ class SyncRulesTest {
         .faults()
         .on(StoreOperation.STATUS)
         .at("t/late")
-        .run(
-            () -> {
-              if (sync.store.peek("t/late") == null && sync.isKnown("/m/t/late")) {
-                sync.store.write("t/late/below", 1);
-              }
-            });
+        .run(() -> {
+          if (sync.store.peek("t/late") == null && sync.isKnown("/m/t/late")) {
+            sync.store.write("t/late/below", 1);
+          }
+        });
 
     sync.client.createFile("/m/t/late");
 

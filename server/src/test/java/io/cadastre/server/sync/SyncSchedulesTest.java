@@ -128,15 +128,13 @@ class SyncSchedulesTest {
     for (int i = 0; i < 2; i++) {
       long now = System.currentTimeMillis();
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(schedules())
-                      .hasSize(2)
-                      .allSatisfy(
-                          one -> {
-                            assertThat(one.getComparedMillis()).isGreaterThan(now - 100);
-                            assertThat(one.getLastResult()).isEqualTo("OK");
-                          }));
+          .untilAsserted(() ->
+              assertThat(schedules())
+                  .hasSize(2)
+                  .allSatisfy(one -> {
+                    assertThat(one.getComparedMillis()).isGreaterThan(now - 100);
+                    assertThat(one.getLastResult()).isEqualTo("OK");
+                  }));
     }
   }
 
@@ -148,10 +146,9 @@ class SyncSchedulesTest {
     LoadTask first = sync.client.listTasks(0, 0).value().getTasks(0);
     awaitRunsOfAnotherSchedule();
     await()
-        .until(
-            () ->
-                sync.client.listTasks(0, 0).value().getTasksList().stream()
-                    .noneMatch(task -> task.getPath().equals("/m/b")));
+        .until(() ->
+            sync.client.listTasks(0, 0).value().getTasksList().stream()
+                .noneMatch(task -> task.getPath().equals("/m/b")));
     var list = sync.client.listTasks(0, 0).value();
     assertThat(list.getTasks(0).getStartMillis()).isEqualTo(first.getStartMillis());
     assertThat(list.getTasksCount()).isEqualTo(1);

@@ -127,8 +127,7 @@ class UndoneChangesTest {
   /** The store creates the parent, and refuses the directory itself. */
   private Future<?> failingMkdir(String path) {
     sync.store.faults().on(StoreOperation.CREATE_DIRECTORY).at(path).fail(UfsException.Kind.DENIED);
-    return callers.submit(
-        () ->
-            sync.client.createDirectory("/m/" + path, DirectoryOptions.DEFAULT.withParents(true)));
+    return callers.submit(() ->
+        sync.client.createDirectory("/m/" + path, DirectoryOptions.DEFAULT.withParents(true)));
   }
 }

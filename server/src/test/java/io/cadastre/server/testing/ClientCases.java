@@ -251,10 +251,9 @@ public abstract class ClientCases {
   protected final Stream<DynamicTest> patterns(String client, Expansion expansion) {
     table
         .files()
-        .forEach(
-            file ->
-                admin.createFile(
-                    FILES + file, FileOptions.DEFAULT.withParents(true).withComplete(true)));
+        .forEach(file ->
+            admin.createFile(
+                FILES + file, FileOptions.DEFAULT.withParents(true).withComplete(true)));
     DynamicTest pruning =
         DynamicTest.dynamicTest("partitions", () -> assertLoadsOnlyMatches(expansion));
     return Stream.concat(

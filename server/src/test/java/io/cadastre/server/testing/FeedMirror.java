@@ -172,11 +172,10 @@ public final class FeedMirror {
   private List<FileStatus> list(MetadataClient client, String directory, LongConsumer states) {
     List<FileStatus> found = new ArrayList<>();
     try (ListStream pages = client.list(directory, ListOptions.DEFAULT.withRecursive(strict))) {
-      pages.forEachRemaining(
-          page -> {
-            states.accept(page.served().stateIndex());
-            found.addAll(page.entries());
-          });
+      pages.forEachRemaining(page -> {
+        states.accept(page.served().stateIndex());
+        found.addAll(page.entries());
+      });
     } catch (MetadataException e) {
       if (e.code() != ErrorCode.NOT_FOUND && e.code() != ErrorCode.PERMISSION_DENIED) {
         throw e;

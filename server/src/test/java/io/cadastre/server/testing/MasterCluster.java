@@ -139,11 +139,10 @@ public final class MasterCluster implements AutoCloseable {
           .pollInterval(Duration.ofMillis(5))
           // It closes and opens again if it has to begin with a checkpoint.
           .ignoreException(MetadataException.class)
-          .until(
-              () -> {
-                announceCommit();
-                return master.look(AppliedView::stateIndex).orElse(0L) > 0;
-              });
+          .until(() -> {
+            announceCommit();
+            return master.look(AppliedView::stateIndex).orElse(0L) > 0;
+          });
     }
   }
 
@@ -341,13 +340,12 @@ public final class MasterCluster implements AutoCloseable {
       await()
           .atMost(Waits.TIMEOUT)
           .ignoreException(MetadataException.class)
-          .until(
-              () -> {
-                if (leader() != member) {
-                  client.admin().transferLeadership(name(member));
-                }
-                return leader() == member;
-              });
+          .until(() -> {
+            if (leader() != member) {
+              client.admin().transferLeadership(name(member));
+            }
+            return leader() == member;
+          });
     }
   }
 

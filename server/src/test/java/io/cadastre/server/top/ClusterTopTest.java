@@ -264,11 +264,10 @@ class ClusterTopTest {
     cluster.kill(one);
     cluster.kill(other);
     await()
-        .untilAsserted(
-            () ->
-                assertThat(shell.run("top").out())
-                    .contains(
-                        MasterCluster.name(one) + " did not answer",
-                        MasterCluster.name(other) + " did not answer"));
+        .untilAsserted(() ->
+            assertThat(shell.run("top").out())
+                .contains(
+                    MasterCluster.name(one) + " did not answer",
+                    MasterCluster.name(other) + " did not answer"));
   }
 }

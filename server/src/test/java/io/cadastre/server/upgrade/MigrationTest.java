@@ -46,10 +46,9 @@ class MigrationTest {
             .callTimeout(Duration.ofSeconds(3))
             .build()) {
       await()
-          .untilAsserted(
-              () ->
-                  assertThatThrownBy(() -> client.pinnedTo(address).count("/", LOCAL))
-                      .hasMessageContaining("migrated the data of an older release"));
+          .untilAsserted(() ->
+              assertThatThrownBy(() -> client.pinnedTo(address).count("/", LOCAL))
+                  .hasMessageContaining("migrated the data of an older release"));
     }
   }
 

@@ -224,15 +224,14 @@ public final class Callers {
         List<CompletableFuture<Long>> ends = new ArrayList<>();
         for (MetadataClient master : open) {
           ends.add(
-              CompletableFuture.supplyAsync(
-                  () -> {
-                    while (succeeds(() -> master.getStatus("/"))) {
-                      if (System.nanoTime() - revoked > CALL_TIMEOUT.toNanos()) {
-                        throw new IllegalStateException("A master still accepts a revoked token");
-                      }
-                    }
-                    return System.nanoTime() - revoked;
-                  }));
+              CompletableFuture.supplyAsync(() -> {
+                while (succeeds(() -> master.getStatus("/"))) {
+                  if (System.nanoTime() - revoked > CALL_TIMEOUT.toNanos()) {
+                    throw new IllegalStateException("A master still accepts a revoked token");
+                  }
+                }
+                return System.nanoTime() - revoked;
+              }));
         }
         for (CompletableFuture<Long> end : ends) {
           longest = Math.max(longest, end.join());

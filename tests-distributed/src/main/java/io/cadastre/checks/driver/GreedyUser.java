@@ -102,14 +102,13 @@ public final class GreedyUser {
 
   private static void start(Connection connection) {
     Thread thread =
-        new Thread(
-            () -> {
-              try {
-                connection.run();
-              } catch (IOException | RuntimeException e) {
-                fail(e);
-              }
-            });
+        new Thread(() -> {
+          try {
+            connection.run();
+          } catch (IOException | RuntimeException e) {
+            fail(e);
+          }
+        });
     thread.setDaemon(true);
     thread.start();
   }

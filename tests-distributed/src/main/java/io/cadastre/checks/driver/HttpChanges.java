@@ -161,13 +161,12 @@ public final class HttpChanges {
           answer
               .body()
               .lines()
-              .forEach(
-                  line -> {
-                    Matcher path = PATH.matcher(line);
-                    if (path.lookingAt()) {
-                      paths.add(path.group(1));
-                    }
-                  });
+              .forEach(line -> {
+                Matcher path = PATH.matcher(line);
+                if (path.lookingAt()) {
+                  paths.add(path.group(1));
+                }
+              });
           return paths;
         }
         CUT.incrementAndGet();

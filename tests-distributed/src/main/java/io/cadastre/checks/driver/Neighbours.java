@@ -196,11 +196,10 @@ public final class Neighbours {
       byMount.put(args[i + 1], client(args[i]));
     }
     long begin = System.nanoTime();
-    byMount.forEach(
-        (mount, changing) ->
-            byMount.keySet().stream()
-                .filter(other -> !other.equals(mount))
-                .forEach(other -> caughtUp(changing, byMount.get(other))));
+    byMount.forEach((mount, changing) ->
+        byMount.keySet().stream()
+            .filter(other -> !other.equals(mount))
+            .forEach(other -> caughtUp(changing, byMount.get(other))));
     System.out.println("caught-up-millis " + (System.nanoTime() - begin) / 1_000_000);
     Map<String, String> there = walked();
     byMount.forEach((mount, client) -> compare(client, mount, there));
@@ -273,12 +272,11 @@ public final class Neighbours {
         }
       }
     }
-    listed.forEach(
-        (name, text) -> {
-          if (!text.equals(there.get(name))) {
-            wrong.add(mount + "/" + name + ": " + text + ", in the store " + there.get(name));
-          }
-        });
+    listed.forEach((name, text) -> {
+      if (!text.equals(there.get(name))) {
+        wrong.add(mount + "/" + name + ": " + text + ", in the store " + there.get(name));
+      }
+    });
     there.keySet().removeAll(listed.keySet());
     there.forEach(
         (name, text) -> wrong.add(mount + "/" + name + ": missing, in the store " + text));

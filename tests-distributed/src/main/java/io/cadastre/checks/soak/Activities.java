@@ -72,10 +72,9 @@ final class Activities {
     String absent = partition + "/absent" + step;
     expect(absent, false, calls.get(() -> client.exists(absent)).value());
     calls.get(() -> client.count("/main"));
-    calls.send(
-        () ->
-            Calls.request("http://" + lake.httpAddress() + "/v1/list?path=/main/queue")
-                .header("Cadastre-User", Lake.USER));
+    calls.send(() ->
+        Calls.request("http://" + lake.httpAddress() + "/v1/list?path=/main/queue")
+            .header("Cadastre-User", Lake.USER));
   }
 
   private void writeNative(long step) {

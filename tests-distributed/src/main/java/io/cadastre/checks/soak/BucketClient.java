@@ -67,17 +67,16 @@ record BucketClient(Calls calls, URI endpoint, String keyId) {
   }
 
   private String send(String method, String key, Map<String, String> query, String body) {
-    return calls.send(
-        () -> {
-          HttpRequest.Builder request =
-              Calls.request(endpoint + target(key, query))
-                  .method(method, HttpRequest.BodyPublishers.ofString(body));
-          Map<String, String> headers = headers(method, key, query);
-          // The HTTP client sets it.
-          headers.remove("host");
-          headers.forEach(request::header);
-          return request;
-        });
+    return calls.send(() -> {
+      HttpRequest.Builder request =
+          Calls.request(endpoint + target(key, query))
+              .method(method, HttpRequest.BodyPublishers.ofString(body));
+      Map<String, String> headers = headers(method, key, query);
+      // The HTTP client sets it.
+      headers.remove("host");
+      headers.forEach(request::header);
+      return request;
+    });
   }
 
   private static String path(String key) {

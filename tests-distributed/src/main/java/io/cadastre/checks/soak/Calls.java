@@ -72,18 +72,17 @@ final class Calls {
 
   private void change(Runnable first, Runnable again) {
     AtomicBoolean attempted = new AtomicBoolean();
-    get(
-        () -> {
-          boolean repeats = attempted.getAndSet(true);
-          try {
-            (repeats ? again : first).run();
-          } catch (MetadataException e) {
-            if (!repeats || !ALREADY_DONE.contains(e.code())) {
-              throw e;
-            }
-          }
-          return null;
-        });
+    get(() -> {
+      boolean repeats = attempted.getAndSet(true);
+      try {
+        (repeats ? again : first).run();
+      } catch (MetadataException e) {
+        if (!repeats || !ALREADY_DONE.contains(e.code())) {
+          throw e;
+        }
+      }
+      return null;
+    });
   }
 
   /** As {@link #change(Runnable)}, for a change whose first attempt is running. */
@@ -105,19 +104,18 @@ final class Calls {
 
   /** Returns the body of a successful response. Each attempt builds its request again. */
   String send(Callable<HttpRequest.Builder> request) {
-    return get(
-        () -> {
-          HttpResponse<String> response =
-              http.send(request.call().build(), HttpResponse.BodyHandlers.ofString());
-          int status = response.statusCode();
-          if (status == 429 || status == 503 || status == 504) {
-            throw new IOException(response + ": " + response.body());
-          }
-          if (status >= 300) {
-            throw new IllegalStateException(response + ": " + response.body());
-          }
-          return response.body();
-        });
+    return get(() -> {
+      HttpResponse<String> response =
+          http.send(request.call().build(), HttpResponse.BodyHandlers.ofString());
+      int status = response.statusCode();
+      if (status == 429 || status == 503 || status == 504) {
+        throw new IOException(response + ": " + response.body());
+      }
+      if (status >= 300) {
+        throw new IllegalStateException(response + ": " + response.body());
+      }
+      return response.body();
+    });
   }
 
   /** How often each kind of transient error has occurred. */

@@ -81,9 +81,8 @@ record Lake(
     report(List.of(tableFile(0)), List.of());
     LoadOptions all = LoadOptions.DEFAULT.withRecursive(true).withForce(true);
     calls.change(() -> client.loadMetadata("/main", all, progress -> {}));
-    calls.change(
-        () ->
-            client.feeds().create("/main", FeedOptions.DEFAULT.withMaxAge(Duration.ofMinutes(1))));
+    calls.change(() ->
+        client.feeds().create("/main", FeedOptions.DEFAULT.withMaxAge(Duration.ofMinutes(1))));
     for (String directory : List.of("/native/queue", "/mounts")) {
       calls.change(
           () -> client.createDirectory(directory, DirectoryOptions.DEFAULT.withParents(true)));
@@ -113,10 +112,9 @@ record Lake(
     String body =
         Stream.concat(events("ObjectCreated:Put", written), events("ObjectRemoved:Delete", deleted))
             .collect(Collectors.joining(",", "{\"Records\":[", "]}"));
-    calls.send(
-        () ->
-            Calls.request("http://" + httpAddress + "/events/main?secret=" + BucketClient.SECRET)
-                .POST(HttpRequest.BodyPublishers.ofString(body)));
+    calls.send(() ->
+        Calls.request("http://" + httpAddress + "/events/main?secret=" + BucketClient.SECRET)
+            .POST(HttpRequest.BodyPublishers.ofString(body)));
   }
 
   private static Stream<String> events(String name, List<String> keys) {
@@ -128,14 +126,13 @@ record Lake(
   }
 
   private List<FileStatus> list(MetadataClient reader, String path, ListOptions options) {
-    return calls.get(
-        () -> {
-          List<FileStatus> entries = new ArrayList<>();
-          try (ListStream pages = reader.list(path, options)) {
-            pages.forEachRemaining(page -> entries.addAll(page.entries()));
-          }
-          return entries;
-        });
+    return calls.get(() -> {
+      List<FileStatus> entries = new ArrayList<>();
+      try (ListStream pages = reader.list(path, options)) {
+        pages.forEachRemaining(page -> entries.addAll(page.entries()));
+      }
+      return entries;
+    });
   }
 
   /**
@@ -146,17 +143,16 @@ record Lake(
     Set<String> stored = new TreeSet<>();
     bucket
         .list(prefix + "/")
-        .forEach(
-            (key, size) -> {
-              for (int end = key.lastIndexOf('/');
-                  end > prefix.length();
-                  end = key.lastIndexOf('/', end - 1)) {
-                stored.add("/" + key.substring(0, end));
-              }
-              if (!key.endsWith("/")) {
-                stored.add("/" + key + " of size " + size);
-              }
-            });
+        .forEach((key, size) -> {
+          for (int end = key.lastIndexOf('/');
+              end > prefix.length();
+              end = key.lastIndexOf('/', end - 1)) {
+            stored.add("/" + key.substring(0, end));
+          }
+          if (!key.endsWith("/")) {
+            stored.add("/" + key + " of size " + size);
+          }
+        });
     Set<String> listed = new TreeSet<>();
     for (FileStatus entry : list(client, "/" + prefix, ListOptions.DEFAULT.withRecursive(true))) {
       boolean file = entry.getKind() == InodeKind.FILE;

@@ -219,12 +219,11 @@ public final class SoakCheck extends Proof {
     Calls.sleep(roundTime().toNanos() / 4);
     countHandovers(victim);
     cluster.restart(victim);
-    calls.get(
-        () -> {
-          // Fails until the new process listens.
-          cluster.metric(victim, "cadastre_process_start_seconds");
-          return null;
-        });
+    calls.get(() -> {
+      // Fails until the new process listens.
+      cluster.metric(victim, "cadastre_process_start_seconds");
+      return null;
+    });
     lead(SURVIVOR);
   }
 
@@ -235,17 +234,16 @@ public final class SoakCheck extends Proof {
 
   /** Waits until all masters serve and this one leads, and returns its term. */
   private long lead(String master) {
-    return calls.get(
-        () -> {
-          QuorumInfo quorum = admin.quorum();
-          if (!quorum.getMembersList().stream().allMatch(one -> one.getState().equals("serving"))) {
-            throw new IOException("A master does not serve: " + quorum);
-          }
-          if (!quorum.getLeader().equals(master)) {
-            admin.transferLeadership(master);
-          }
-          return admin.quorum().getTerm();
-        });
+    return calls.get(() -> {
+      QuorumInfo quorum = admin.quorum();
+      if (!quorum.getMembersList().stream().allMatch(one -> one.getState().equals("serving"))) {
+        throw new IOException("A master does not serve: " + quorum);
+      }
+      if (!quorum.getLeader().equals(master)) {
+        admin.transferLeadership(master);
+      }
+      return admin.quorum().getTerm();
+    });
   }
 
   private String sample(Phase phase, Activities activities, List<Resources> processes)

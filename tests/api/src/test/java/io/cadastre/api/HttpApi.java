@@ -21,14 +21,12 @@ final class HttpApi {
   /** Adds the routes of an OpenAPI document, with their parameters and body fields. */
   void addRequests(String openApi) {
     object(JsonReader.read(openApi), "paths")
-        .forEach(
-            (path, methods) ->
-                object(methods)
-                    .forEach(
-                        (method, operation) ->
-                            addRequest(
-                                method.toString().toUpperCase(Locale.ROOT) + " " + path,
-                                object(operation))));
+        .forEach((path, methods) ->
+            object(methods)
+                .forEach((method, operation) ->
+                    addRequest(
+                        method.toString().toUpperCase(Locale.ROOT) + " " + path,
+                        object(operation))));
   }
 
   private void addRequest(String route, Map<?, ?> operation) {
@@ -45,9 +43,8 @@ final class HttpApi {
       Map<?, ?> body = object(operation, "requestBody", "content", "application/json", "schema");
       List<?> required = (List<?>) body.get("required");
       object(body, "properties")
-          .forEach(
-              (name, schema) ->
-                  addInput(route, "field " + name, object(schema), required.contains(name)));
+          .forEach((name, schema) ->
+              addInput(route, "field " + name, object(schema), required.contains(name)));
     }
   }
 

@@ -125,11 +125,10 @@ final class JavaApi {
             directSupertypes(method.getDeclaringClass()).stream().map(JavaApi::raw))
         .filter(supertype -> !isOurs(supertype))
         .flatMap(supertype -> Arrays.stream(supertype.getMethods()))
-        .anyMatch(
-            foreign ->
-                erasure(foreign).equals(erasure(method))
-                    && foreign.getGenericReturnType().equals(method.getGenericReturnType())
-                    && Arrays.equals(foreign.getExceptionTypes(), method.getExceptionTypes()));
+        .anyMatch(foreign ->
+            erasure(foreign).equals(erasure(method))
+                && foreign.getGenericReturnType().equals(method.getGenericReturnType())
+                && Arrays.equals(foreign.getExceptionTypes(), method.getExceptionTypes()));
   }
 
   private String signature(Executable member, String resultAndName) {

@@ -67,9 +67,8 @@ final class JsonExamples {
                 DifferenceJson.summary(
                     "/path", 1, full(LoadMetadataProgress.newBuilder()).build()));
     objects.forEach((name, json) -> api.addFields("object " + name, "has ", json.toString()));
-    objects.forEach(
-        (name, json) ->
-            SCHEMAS.get(name).forEach(schema -> schemas.checkPart(schema, json.toString())));
+    objects.forEach((name, json) ->
+        SCHEMAS.get(name).forEach(schema -> schemas.checkPart(schema, json.toString())));
     addStatusWithAcl(api, schemas);
     String gateway = MountJson.of(full(GatewayInfo.newBuilder()).build()).toString();
     api.addFields("object gateway", "has ", gateway);

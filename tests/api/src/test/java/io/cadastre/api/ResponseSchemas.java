@@ -30,11 +30,10 @@ final class ResponseSchemas {
   /** The documented fields, as SCHEMA.FIELD, that no checked value had. */
   Set<String> unseenFields() {
     Set<String> unseen = new TreeSet<>();
-    components.forEach(
-        (name, schema) ->
-            HttpApi.object(schema, "properties")
-                .keySet()
-                .forEach(field -> unseen.add(name + "." + field)));
+    components.forEach((name, schema) ->
+        HttpApi.object(schema, "properties")
+            .keySet()
+            .forEach(field -> unseen.add(name + "." + field)));
     unseen.removeAll(seenFields);
     return unseen;
   }
@@ -105,16 +104,15 @@ final class ResponseSchemas {
 
   private void checkFields(String schemaName, Map<?, ?> fields) {
     Map<?, ?> properties = HttpApi.object(components, schemaName, "properties");
-    fields.forEach(
-        (field, value) -> {
-          String where = schemaName + "." + field;
-          seenFields.add(where);
-          if (properties.get(field) instanceof Map<?, ?> property) {
-            check(where, property, value);
-          } else {
-            problems.add(where + ": is not documented");
-          }
-        });
+    fields.forEach((field, value) -> {
+      String where = schemaName + "." + field;
+      seenFields.add(where);
+      if (properties.get(field) instanceof Map<?, ?> property) {
+        check(where, property, value);
+      } else {
+        problems.add(where + ": is not documented");
+      }
+    });
   }
 
   private List<?> missing(Map<?, ?> reference, Object value) {

@@ -151,15 +151,14 @@ class EveryErrorCodeTest {
             .user("tester")
             .callTimeout(Duration.ofMinutes(5))
             .build()) {
-      check(
-          path -> {
-            try {
-              client.createDirectory(path, DirectoryOptions.DEFAULT);
-              return DONE;
-            } catch (MetadataException e) {
-              return e.code() == ErrorCode.OUTCOME_UNKNOWN ? UNKNOWN : FAILED;
-            }
-          });
+      check(path -> {
+        try {
+          client.createDirectory(path, DirectoryOptions.DEFAULT);
+          return DONE;
+        } catch (MetadataException e) {
+          return e.code() == ErrorCode.OUTCOME_UNKNOWN ? UNKNOWN : FAILED;
+        }
+      });
     }
   }
 
@@ -169,15 +168,14 @@ class EveryErrorCodeTest {
     configuration.set(Settings.MASTERS, httpMasters());
     configuration.set(Settings.TIMEOUT, "5m");
     try (FileSystem files = FileSystem.newInstance(URI.create("cadastre:///"), configuration)) {
-      check(
-          path -> {
-            try {
-              files.mkdirs(new Path(path));
-              return DONE;
-            } catch (IOException e) {
-              return e.getMessage().startsWith("It is not known whether") ? UNKNOWN : FAILED;
-            }
-          });
+      check(path -> {
+        try {
+          files.mkdirs(new Path(path));
+          return DONE;
+        } catch (IOException e) {
+          return e.getMessage().startsWith("It is not known whether") ? UNKNOWN : FAILED;
+        }
+      });
     }
   }
 

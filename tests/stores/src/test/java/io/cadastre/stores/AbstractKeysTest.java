@@ -49,11 +49,10 @@ abstract class AbstractKeysTest extends AbstractMountedBucketTest {
   @BeforeEach
   void countRequests() {
     master.caching();
-    s3.between(
-        (request, store) -> {
-          requests.incrementAndGet();
-          return store.get();
-        });
+    s3.between((request, store) -> {
+      requests.incrementAndGet();
+      return store.get();
+    });
   }
 
   /** Mounts the prefix at {@code /m}, and loads nothing. */
@@ -151,17 +150,14 @@ abstract class AbstractKeysTest extends AbstractMountedBucketTest {
     OBJECT
         .matcher(xml)
         .results()
-        .forEach(
-            object -> {
-              assertThat(object.group(5))
-                  .as("the storage class in %s", query)
-                  .isEqualTo("STANDARD");
-              page.addObjectsBuilder()
-                  .setKey(relative(object.group(1)))
-                  .setMtimeMillis(Instant.parse(object.group(2)).getEpochSecond() * 1_000)
-                  .setEtag(object.group(3).replaceAll("&quot;|\"", ""))
-                  .setSize(Long.parseLong(object.group(4)));
-            });
+        .forEach(object -> {
+          assertThat(object.group(5)).as("the storage class in %s", query).isEqualTo("STANDARD");
+          page.addObjectsBuilder()
+              .setKey(relative(object.group(1)))
+              .setMtimeMillis(Instant.parse(object.group(2)).getEpochSecond() * 1_000)
+              .setEtag(object.group(3).replaceAll("&quot;|\"", ""))
+              .setSize(Long.parseLong(object.group(4)));
+        });
     COMMON_PREFIX
         .matcher(xml)
         .results()

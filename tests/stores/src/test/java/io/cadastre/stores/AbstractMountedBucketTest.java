@@ -92,15 +92,14 @@ abstract class AbstractMountedBucketTest {
   /** Runs an action once, and holds back all requests of this type until it has ended. */
   void beforeFirst(BucketOperation operation, Runnable action) {
     AtomicBoolean done = new AtomicBoolean();
-    s3.between(
-        (request, store) -> {
-          synchronized (done) {
-            if (request.operation() == operation && !done.getAndSet(true)) {
-              action.run();
-            }
-          }
-          return store.get();
-        });
+    s3.between((request, store) -> {
+      synchronized (done) {
+        if (request.operation() == operation && !done.getAndSet(true)) {
+          action.run();
+        }
+      }
+      return store.get();
+    });
   }
 
   /** The keys of all objects except directory markers. */

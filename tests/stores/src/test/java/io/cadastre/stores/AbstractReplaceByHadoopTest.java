@@ -215,13 +215,12 @@ abstract class AbstractReplaceByHadoopTest {
   private void readBeside(Path file, boolean renaming, Replacement replacement) throws Exception {
     write(file, 1);
     Future<?> writer =
-        threads.submit(
-            () -> {
-              for (int round = 1; round <= ROUNDS; round++) {
-                replacement.replaceWith(size(round));
-              }
-              return null;
-            });
+        threads.submit(() -> {
+          for (int round = 1; round <= ROUNDS; round++) {
+            replacement.replaceWith(size(round));
+          }
+          return null;
+        });
     int reads = 0;
     int errors = 0;
     do {
@@ -320,11 +319,10 @@ abstract class AbstractReplaceByHadoopTest {
     Path file = new Path("/m/simultaneous/f");
     write(file, 1);
     for (int round = 0; round < ROUNDS / 3; round++) {
-      race(
-          writer -> {
-            write(file, 100 + writer);
-            return true;
-          });
+      race(writer -> {
+        write(file, 100 + writer);
+        return true;
+      });
       assertHolds(file, read(bare, inStore(file)));
     }
   }
@@ -334,12 +332,11 @@ abstract class AbstractReplaceByHadoopTest {
     Path file = new Path("/m/commit/f");
     files.mkdirs(file.getParent());
     List<Boolean> won =
-        race(
-            writer -> {
-              Path attempt = new Path("/m/attempts/" + writer);
-              write(attempt, 100 + writer);
-              return files.rename(attempt, file);
-            });
+        race(writer -> {
+          Path attempt = new Path("/m/attempts/" + writer);
+          write(attempt, 100 + writer);
+          return files.rename(attempt, file);
+        });
     assertThat(won).containsOnlyOnce(true);
     assertHolds(file, 100 + won.indexOf(true));
   }
@@ -352,12 +349,11 @@ abstract class AbstractReplaceByHadoopTest {
     CyclicBarrier start = new CyclicBarrier(3);
     List<Callable<Boolean>> racers =
         IntStream.range(0, start.getParties())
-            .<Callable<Boolean>>mapToObj(
-                writer ->
-                    () -> {
-                      start.await();
-                      return racer.run(writer);
-                    })
+            .<Callable<Boolean>>mapToObj(writer ->
+                () -> {
+                  start.await();
+                  return racer.run(writer);
+                })
             .toList();
     List<Boolean> results = new ArrayList<>();
     for (Future<Boolean> result : threads.invokeAll(racers)) {

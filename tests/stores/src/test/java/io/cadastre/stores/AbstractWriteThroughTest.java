@@ -110,14 +110,13 @@ abstract class AbstractWriteThroughTest {
     assertThat(known()).isEqualTo(store.entries(top));
     List<Difference> differences = diff();
     assertThat(differences)
-        .allSatisfy(
-            difference -> {
-              assertThat(difference.getKind()).isEqualTo(Difference.Kind.CHANGED);
-              assertThat(difference.getInStore()).isEqualTo(InodeKind.DIRECTORY);
-              assertThat(difference.getFieldsList())
-                  .extracting(Difference.Field::getName)
-                  .containsExactly("modified");
-            });
+        .allSatisfy(difference -> {
+          assertThat(difference.getKind()).isEqualTo(Difference.Kind.CHANGED);
+          assertThat(difference.getInStore()).isEqualTo(InodeKind.DIRECTORY);
+          assertThat(difference.getFieldsList())
+              .extracting(Difference.Field::getName)
+              .containsExactly("modified");
+        });
     LoadMetadataProgress loaded = load();
     assertThat(loaded.getUpdated()).isEqualTo(differences.size());
     assertThat(loaded.getCreated() + loaded.getReplaced() + loaded.getDeleted()).isZero();
@@ -154,15 +153,13 @@ abstract class AbstractWriteThroughTest {
     List<String> entries = new ArrayList<>();
     try (ListStream pages =
         client.list(path(""), ListOptions.DEFAULT.withRecursive(true).withRead(KNOWN))) {
-      pages.forEachRemaining(
-          page ->
-              page.entries()
-                  .forEach(
-                      entry -> {
-                        if (!entry.getIncomplete()) {
-                          entries.add(text(entry));
-                        }
-                      }));
+      pages.forEachRemaining(page ->
+          page.entries()
+              .forEach(entry -> {
+                if (!entry.getIncomplete()) {
+                  entries.add(text(entry));
+                }
+              }));
     }
     entries.sort(null);
     return entries;

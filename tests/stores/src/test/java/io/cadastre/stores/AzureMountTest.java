@@ -149,18 +149,17 @@ class AzureMountTest {
     client.mount("/m", uri, options());
     assertThat(paths(client, "/m", ListOptions.DEFAULT)).hasSize(1_500);
     await()
-        .untilAsserted(
-            () ->
-                assertThat(
-                        client
-                            .listMountStates()
-                            .value()
-                            .getMounts(0)
-                            .getState()
-                            .getBalance()
-                            .getTotal()
-                            .getSaved())
-                    .isEqualTo(1));
+        .untilAsserted(() ->
+            assertThat(
+                    client
+                        .listMountStates()
+                        .value()
+                        .getMounts(0)
+                        .getState()
+                        .getBalance()
+                        .getTotal()
+                        .getSaved())
+                .isEqualTo(1));
   }
 
   @Test

@@ -129,14 +129,13 @@ abstract class BucketFixture implements ReadableStore {
   public void move(String source, String destination) {
     for (String key : keys(source)) {
       String moved = PREFIX + destination + key.substring((PREFIX + source).length());
-      client.copyObject(
-          request ->
-              request
-                  .sourceBucket(bucket)
-                  .sourceKey(key)
-                  .destinationBucket(bucket)
-                  .destinationKey(moved)
-                  .serverSideEncryption(encryption()));
+      client.copyObject(request ->
+          request
+              .sourceBucket(bucket)
+              .sourceKey(key)
+              .destinationBucket(bucket)
+              .destinationKey(moved)
+              .serverSideEncryption(encryption()));
       delete(key);
     }
   }
@@ -149,16 +148,15 @@ abstract class BucketFixture implements ReadableStore {
     client
         .listObjectsV2Paginator(r -> r.bucket(bucket).prefix(top))
         .contents()
-        .forEach(
-            object -> {
-              String name = object.key().substring(top.length());
-              for (int end = name.indexOf('/'); end >= 0; end = name.indexOf('/', end + 1)) {
-                directories.add(name.substring(0, end) + " d");
-              }
-              if (!name.isEmpty() && !name.endsWith("/")) {
-                entries.add(name + " f" + object.size());
-              }
-            });
+        .forEach(object -> {
+          String name = object.key().substring(top.length());
+          for (int end = name.indexOf('/'); end >= 0; end = name.indexOf('/', end + 1)) {
+            directories.add(name.substring(0, end) + " d");
+          }
+          if (!name.isEmpty() && !name.endsWith("/")) {
+            entries.add(name + " f" + object.size());
+          }
+        });
     entries.addAll(directories);
     entries.sort(null);
     return entries;

@@ -47,12 +47,8 @@ final class ChangingBucket implements ChangingCloud {
     subscribed =
         Files.readAllLines(Checkout.ROOT.resolve("docs/stores/s3.md")).stream()
             .filter(line -> line.contains("\"Events\":"))
-            .flatMap(
-                line ->
-                    Pattern.compile("s3:([\\w:]+)")
-                        .matcher(line)
-                        .results()
-                        .map(type -> type.group(1)))
+            .flatMap(line ->
+                Pattern.compile("s3:([\\w:]+)").matcher(line).results().map(type -> type.group(1)))
             .toList();
     if (isGoogle) {
       server.between(google);
@@ -125,11 +121,10 @@ final class ChangingBucket implements ChangingCloud {
     Map<String, Listed> files = new TreeMap<>();
     bucket
         .objects(ROOT)
-        .forEach(
-            (key, object) ->
-                files.put(
-                    key.substring(ROOT.length()),
-                    listed(object, google.updated.getOrDefault(key, object.modified()))));
+        .forEach((key, object) ->
+            files.put(
+                key.substring(ROOT.length()),
+                listed(object, google.updated.getOrDefault(key, object.modified()))));
     return files;
   }
 

@@ -93,10 +93,10 @@ class EventGridTest {
 
   private String event(String type, String name, String source) {
     return """
-        {"topic":"%s","subject":"/blobServices/default/containers/%s/blobs/%s","eventType":"Microsoft.Storage.%s",
-         "eventTime":"2026-06-26T18:41:00.9584103Z","id":"1","dataVersion":"","metadataVersion":"1",
-         "data":{"api":"Test","sourceUrl":"https://acct.dfs.core.windows.net/%2$s/%s"}}
-        """
+    {"topic":"%s","subject":"/blobServices/default/containers/%s/blobs/%s","eventType":"Microsoft.Storage.%s",
+     "eventTime":"2026-06-26T18:41:00.9584103Z","id":"1","dataVersion":"","metadataVersion":"1",
+     "data":{"api":"Test","sourceUrl":"https://acct.dfs.core.windows.net/%2$s/%s"}}
+    """
         .formatted(ACCOUNT, container, name, type, source);
   }
 

@@ -65,11 +65,10 @@ class GatewayDirectoriesTest {
   @Test
   void aRefusalOfAProxyDoesNotIdentifyTheStore() {
     TREE.write(ROOT + "p/name/f");
-    server.between(
-        (request, plain) ->
-            request.method().equals("HEAD") && request.key().isEmpty()
-                ? MemoryBucket.Answer.of(429, "")
-                : TREE.pass(request, plain));
+    server.between((request, plain) ->
+        request.method().equals("HEAD") && request.key().isEmpty()
+            ? MemoryBucket.Answer.of(429, "")
+            : TREE.pass(request, plain));
     try (var gateway = lake.startGateway(Map.of());
         var s3 =
             GatewayFixture.client(gateway.url(), GatewayFixture.ADMIN, GatewayFixture.SECRET)) {
@@ -84,11 +83,10 @@ class GatewayDirectoriesTest {
   void aStoreThatMayBeOzoneGetsNoBatchUntilAnOptionExcludesIt() {
     TREE.write(ROOT + "h/name/f", ROOT + "h/a", ROOT + "h/b");
     AtomicInteger batches = new AtomicInteger();
-    server.between(
-        (request, plain) -> {
-          batches.addAndGet(request.query().containsKey("delete") ? 1 : 0);
-          return TREE.serve(request);
-        });
+    server.between((request, plain) -> {
+      batches.addAndGet(request.query().containsKey("delete") ? 1 : 0);
+      return TREE.serve(request);
+    });
     try (var gateway = lake.startGateway(Map.of());
         var s3 =
             GatewayFixture.client(gateway.url(), GatewayFixture.ADMIN, GatewayFixture.SECRET)) {

@@ -135,12 +135,11 @@ final class GatewayFixture implements AutoCloseable {
   }
 
   void copy(S3Client client, String source, String key) {
-    client.copyObject(
-        r ->
-            r.sourceBucket(bucket)
-                .sourceKey(ROOT + source)
-                .destinationBucket(bucket)
-                .destinationKey(ROOT + key));
+    client.copyObject(r ->
+        r.sourceBucket(bucket)
+            .sourceKey(ROOT + source)
+            .destinationBucket(bucket)
+            .destinationKey(ROOT + key));
   }
 
   void deleteAll(S3Client client, String... keys) {
@@ -158,12 +157,11 @@ final class GatewayFixture implements AutoCloseable {
                 RequestBody.fromString(text))
             .eTag();
     CompletedPart part = CompletedPart.builder().partNumber(1).eTag(etag).build();
-    client.completeMultipartUpload(
-        r ->
-            r.bucket(bucket)
-                .key(ROOT + key)
-                .uploadId(id)
-                .multipartUpload(upload -> upload.parts(part)));
+    client.completeMultipartUpload(r ->
+        r.bucket(bucket)
+            .key(ROOT + key)
+            .uploadId(id)
+            .multipartUpload(upload -> upload.parts(part)));
   }
 
   /** All objects below a prefix, each as {@link #describe} has it. */
@@ -210,16 +208,15 @@ final class GatewayFixture implements AutoCloseable {
         .forEach(parts -> request.putHeader(parts[0], parts[1]));
     StringBuilder text = new StringBuilder(method + " " + target + " HTTP/1.1\r\n");
     AwsV4HttpSigner.create()
-        .sign(
-            signing ->
-                signing
-                    .identity(AwsBasicCredentials.create(ADMIN, SECRET))
-                    .request(request.build())
-                    .payload(ContentStreamProvider.fromUtf8String(body))
-                    .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, "s3")
-                    .putProperty(AwsV4HttpSigner.REGION_NAME, "us-east-1")
-                    .putProperty(AwsV4HttpSigner.DOUBLE_URL_ENCODE, false)
-                    .putProperty(AwsV4HttpSigner.NORMALIZE_PATH, false))
+        .sign(signing ->
+            signing
+                .identity(AwsBasicCredentials.create(ADMIN, SECRET))
+                .request(request.build())
+                .payload(ContentStreamProvider.fromUtf8String(body))
+                .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, "s3")
+                .putProperty(AwsV4HttpSigner.REGION_NAME, "us-east-1")
+                .putProperty(AwsV4HttpSigner.DOUBLE_URL_ENCODE, false)
+                .putProperty(AwsV4HttpSigner.NORMALIZE_PATH, false))
         .request()
         .forEachHeader((name, values) -> text.append(name + ": " + values.get(0) + "\r\n"));
     return text + "\r\n" + body;

@@ -191,14 +191,12 @@ class GatewayKillsTest {
 
   private void compareContents(Map<String, byte[]> bucket) {
     assertThat(bucket.keySet()).isSubsetOf(possible.keySet());
-    possible.forEach(
-        (key, states) ->
-            assertThat(
-                    states.contains(
-                        Optional.ofNullable(bucket.get(key))
-                            .map(bytes -> new String(bytes, UTF_8))))
-                .as("%s has contents that were written to it", key)
-                .isTrue());
+    possible.forEach((key, states) ->
+        assertThat(
+                states.contains(
+                    Optional.ofNullable(bucket.get(key)).map(bytes -> new String(bytes, UTF_8))))
+            .as("%s has contents that were written to it", key)
+            .isTrue());
   }
 
   /**
@@ -212,13 +210,11 @@ class GatewayKillsTest {
     List<String> files = new ArrayList<>();
     try (ListStream pages =
         lake.master.client().list("/m/" + prefix, ListOptions.DEFAULT.withRecursive(true))) {
-      pages.forEachRemaining(
-          page ->
-              page.entries().stream()
-                  .filter(entry -> entry.getKind() == InodeKind.FILE)
-                  .forEach(
-                      entry ->
-                          files.add(entry.getPath().replace("/m/", ROOT) + " " + entry.getSize())));
+      pages.forEachRemaining(page ->
+          page.entries().stream()
+              .filter(entry -> entry.getKind() == InodeKind.FILE)
+              .forEach(entry ->
+                  files.add(entry.getPath().replace("/m/", ROOT) + " " + entry.getSize())));
     }
     if (!bucket.equals(lake.list(lake.bare, prefix))) {
       // The store was still applying a request of the killed gateway.

@@ -125,9 +125,8 @@ class GatewayListingsTest {
     Stream.generate(this::newKey).limit(400).forEach(keys::add);
     IntStream.range(0, 1_100).forEach(i -> write.accept(ROOT + "wide/" + i, 1));
     keys.addAll(List.of("", "wide/1"));
-    keys.forEach(
-        key ->
-            write.accept(ROOT + key, key.isEmpty() || key.endsWith("/") ? 0 : random.nextInt(9)));
+    keys.forEach(key ->
+        write.accept(ROOT + key, key.isEmpty() || key.endsWith("/") ? 0 : random.nextInt(9)));
   }
 
   private void compareListings(Path directory, BucketFixture store) throws IOException {
@@ -325,11 +324,10 @@ class GatewayListingsTest {
   private List<String> expectedNames(Query query) {
     return objects().keySet().stream()
         .filter(key -> key.startsWith(query.prefix()))
-        .map(
-            key ->
-                isCommonPrefix(key, query)
-                    ? key.substring(0, delimiterIndex(key, query) + query.delimiter().length())
-                    : key)
+        .map(key ->
+            isCommonPrefix(key, query)
+                ? key.substring(0, delimiterIndex(key, query) + query.delimiter().length())
+                : key)
         .distinct()
         .filter(
             name -> query.after() == null || NamespacePath.compareNames(name, query.after()) > 0)
@@ -358,27 +356,25 @@ class GatewayListingsTest {
   private Listed page(Query query, String token) {
     if (query.v2()) {
       ListObjectsV2Response page =
-          lake.s3.listObjectsV2(
-              r ->
-                  r.bucket(lake.bucket)
-                      .prefix(query.prefix())
-                      .delimiter(query.delimiter())
-                      .startAfter(token == null ? query.after() : null)
-                      .continuationToken(token)
-                      .maxKeys(query.limit())
-                      .encodingType("url"));
+          lake.s3.listObjectsV2(r ->
+              r.bucket(lake.bucket)
+                  .prefix(query.prefix())
+                  .delimiter(query.delimiter())
+                  .startAfter(token == null ? query.after() : null)
+                  .continuationToken(token)
+                  .maxKeys(query.limit())
+                  .encodingType("url"));
       return listed(
           page.contents(), page.commonPrefixes(), page.isTruncated(), page.nextContinuationToken());
     }
     ListObjectsResponse page =
-        lake.s3.listObjects(
-            r ->
-                r.bucket(lake.bucket)
-                    .prefix(query.prefix())
-                    .delimiter(query.delimiter())
-                    .marker(token == null ? query.after() : token)
-                    .maxKeys(query.limit())
-                    .encodingType("url"));
+        lake.s3.listObjects(r ->
+            r.bucket(lake.bucket)
+                .prefix(query.prefix())
+                .delimiter(query.delimiter())
+                .marker(token == null ? query.after() : token)
+                .maxKeys(query.limit())
+                .encodingType("url"));
     String lastKey =
         page.contents().stream().map(S3Object::key).reduce(null, (first, second) -> second);
     return listed(

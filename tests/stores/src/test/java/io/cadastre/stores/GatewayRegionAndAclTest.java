@@ -34,12 +34,10 @@ class GatewayRegionAndAclTest {
               "/m",
               store.uri(),
               MountOptions.DEFAULT.withWritable(true).withMode(0755).withProperties(options));
-      memory.between(
-          (request, bucket) ->
-              request.isFromMaster()
-                      || request.headers().get("authorization").contains("/eu-west-2/")
-                  ? bucket.get()
-                  : new Answer(301, Map.of("x-amz-bucket-region", "eu-west-2"), new byte[0]));
+      memory.between((request, bucket) ->
+          request.isFromMaster() || request.headers().get("authorization").contains("/eu-west-2/")
+              ? bucket.get()
+              : new Answer(301, Map.of("x-amz-bucket-region", "eu-west-2"), new byte[0]));
 
       // The fixture's gateway has cached the old mount.
       try (Gateway gateway = lake.startGateway(Map.of());

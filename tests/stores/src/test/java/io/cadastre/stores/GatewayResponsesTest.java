@@ -44,18 +44,16 @@ class GatewayResponsesTest {
     lake.load();
     memory.bucket.write(ROOT + "stale/f", "longer");
     lake.list(lake.s3, "stale/");
-    memory.between(
-        (request, bucket) -> {
-          Answer answer = bucket.get();
-          Map<String, String> headers = new HashMap<>(answer.headers());
-          headers.computeIfPresent("content-range", (name, range) -> "bytes 0-2/*");
-          return new Answer(answer.status(), headers, answer.body());
-        });
+    memory.between((request, bucket) -> {
+      Answer answer = bucket.get();
+      Map<String, String> headers = new HashMap<>(answer.headers());
+      headers.computeIfPresent("content-range", (name, range) -> "bytes 0-2/*");
+      return new Answer(answer.status(), headers, answer.body());
+    });
 
-    assertThatThrownBy(
-            () ->
-                lake.s3.getObjectAsBytes(
-                    get -> get.bucket(lake.bucket).key(ROOT + "stale/f").range("bytes=0-2")))
+    assertThatThrownBy(() ->
+            lake.s3.getObjectAsBytes(
+                get -> get.bucket(lake.bucket).key(ROOT + "stale/f").range("bytes=0-2")))
         .hasMessageContaining("was replaced in its store");
   }
 

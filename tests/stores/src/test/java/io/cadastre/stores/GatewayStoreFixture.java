@@ -48,11 +48,10 @@ final class GatewayStoreFixture extends RecordedStoreFixture {
     store.client().createBucket(request -> request.bucket(VERSIONED_BUCKET));
     store
         .client()
-        .putBucketVersioning(
-            request ->
-                request
-                    .bucket(VERSIONED_BUCKET)
-                    .versioningConfiguration(versions -> versions.status("Enabled")));
+        .putBucketVersioning(request ->
+            request
+                .bucket(VERSIONED_BUCKET)
+                .versioningConfiguration(versions -> versions.status("Enabled")));
     return store;
   }
 
@@ -64,11 +63,10 @@ final class GatewayStoreFixture extends RecordedStoreFixture {
             .build();
     client().createBucket(request -> request.bucket(EVENTS_BUCKET));
     client()
-        .putBucketNotificationConfiguration(
-            request ->
-                request
-                    .bucket(EVENTS_BUCKET)
-                    .notificationConfiguration(events -> events.queueConfigurations(relay)));
+        .putBucketNotificationConfiguration(request ->
+            request
+                .bucket(EVENTS_BUCKET)
+                .notificationConfiguration(events -> events.queueConfigurations(relay)));
   }
 
   private void relayEvents() {

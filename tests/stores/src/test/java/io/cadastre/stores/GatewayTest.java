@@ -107,10 +107,8 @@ class GatewayTest {
       assertThatThrownBy(
               () -> alice.deleteObject(call -> call.bucket(BUCKET).key(key).versionId("null")))
           .hasMessageContaining("needs purge=PREFIX");
-      assertThatThrownBy(
-              () ->
-                  alice.deleteObjects(
-                      call -> call.bucket(BUCKET).delete(all -> all.objects(version))))
+      assertThatThrownBy(() ->
+              alice.deleteObjects(call -> call.bucket(BUCKET).delete(all -> all.objects(version))))
           .hasMessageContaining("needs purge=PREFIX");
     }
     assertThat(lake.get(lake.bare, "alice/versioned")).isEqualTo("kept");
@@ -128,13 +126,12 @@ class GatewayTest {
             s3 -> s3.getObjectAsBytes(call -> call.bucket(BUCKET).key(key).versionId("null")),
             s3 -> s3.listObjectVersions(call -> call.bucket(BUCKET).prefix(key)),
             s3 ->
-                s3.copyObject(
-                    call ->
-                        call.sourceBucket(BUCKET)
-                            .sourceKey(key)
-                            .sourceVersionId("null")
-                            .destinationBucket(BUCKET)
-                            .destinationKey(key + "-copy")));
+                s3.copyObject(call ->
+                    call.sourceBucket(BUCKET)
+                        .sourceKey(key)
+                        .sourceVersionId("null")
+                        .destinationBucket(BUCKET)
+                        .destinationKey(key + "-copy")));
 
     try (S3Client alice = client(lake.gateway.url(), ALICE, SECRET)) {
       for (Consumer<S3Client> read : reads) {
@@ -198,9 +195,8 @@ class GatewayTest {
 
       Files.writeString(keys, "");
       await()
-          .until(
-              () ->
-                  send(gateway.url(), lake.signed("GET", "/", "")).contains("InvalidAccessKeyId"));
+          .until(() ->
+              send(gateway.url(), lake.signed("GET", "/", "")).contains("InvalidAccessKeyId"));
 
       upload.getOutputStream().write(put, put.length - 1, 1);
       upload.shutdownOutput();
@@ -369,12 +365,11 @@ class GatewayTest {
               .eTag();
       CompletedPart part = CompletedPart.builder().partNumber(1).eTag(etag).build();
       String location =
-          s3.completeMultipartUpload(
-                  r ->
-                      r.bucket(BUCKET)
-                          .key(key)
-                          .uploadId(id)
-                          .multipartUpload(upload -> upload.parts(part)))
+          s3.completeMultipartUpload(r ->
+                  r.bucket(BUCKET)
+                      .key(key)
+                      .uploadId(id)
+                      .multipartUpload(upload -> upload.parts(part)))
               .location();
 
       assertThat(location).isEqualTo(other.url() + BASE + "bound/a%20b%2B%C3%A9");
@@ -507,9 +502,8 @@ class GatewayTest {
             "NotImplemented",
             "<Delete>" + object + " ".repeat(2 << 20),
             "MaxMessageLengthExceeded")
-        .forEach(
-            (xml, code) ->
-                assertRefused(code, lake.signed("POST", "/bucket?delete", xml + "</Delete>")));
+        .forEach((xml, code) ->
+            assertRefused(code, lake.signed("POST", "/bucket?delete", xml + "</Delete>")));
     assertThat(lake.get(lake.bare, "bad/k")).isEqualTo("kept");
     assertListed("bad/", 1);
   }
@@ -576,10 +570,8 @@ class GatewayTest {
       cluster.close();
       assertThat(send(orphan.url(), read)).startsWith("HTTP/1.1 503");
       await()
-          .until(
-              () ->
-                  send(orphan.url(), "GET /_health/ready HTTP/1.0\r\n\r\n")
-                      .endsWith("NO_CLUSTER\n"));
+          .until(() ->
+              send(orphan.url(), "GET /_health/ready HTTP/1.0\r\n\r\n").endsWith("NO_CLUSTER\n"));
     }
   }
 

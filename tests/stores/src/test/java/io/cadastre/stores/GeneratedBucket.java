@@ -89,10 +89,8 @@ final class GeneratedBucket {
 
   void write(S3Client client, String bucket, boolean versioned) throws Exception {
     if (versioned) {
-      client.putBucketVersioning(
-          r ->
-              r.bucket(bucket)
-                  .versioningConfiguration(v -> v.status(BucketVersioningStatus.ENABLED)));
+      client.putBucketVersioning(r ->
+          r.bucket(bucket).versioningConfiguration(v -> v.status(BucketVersioningStatus.ENABLED)));
     }
     Consumer<String> put =
         key -> client.putObject(r -> r.bucket(bucket).key(key), RequestBody.empty());

@@ -60,11 +60,10 @@ class GoogleMountTest {
   }
 
   private void actAsGoogle() {
-    server.between(
-        (request, plain) -> {
-          writes.addAndGet(request.changes() ? 1 : 0);
-          return google.pass(request, plain);
-        });
+    server.between((request, plain) -> {
+      writes.addAndGet(request.changes() ? 1 : 0);
+      return google.pass(request, plain);
+    });
   }
 
   private TestMaster startMaster() {
@@ -103,12 +102,11 @@ class GoogleMountTest {
     client.loadMetadata("/g", LoadOptions.DEFAULT.withRecursive(true).withForce(true), p -> {});
     Map<String, Long> sizes = new HashMap<>();
     try (ListStream pages = client.list("/g", ListOptions.DEFAULT.withRecursive(true))) {
-      pages.forEachRemaining(
-          page ->
-              page.entries().stream()
-                  .filter(entry -> entry.getKind() == InodeKind.FILE)
-                  .forEach(
-                      file -> sizes.put(file.getPath().replaceFirst("/g/", ROOT), file.getSize())));
+      pages.forEachRemaining(page ->
+          page.entries().stream()
+              .filter(entry -> entry.getKind() == InodeKind.FILE)
+              .forEach(
+                  file -> sizes.put(file.getPath().replaceFirst("/g/", ROOT), file.getSize())));
     }
     Map<String, Long> expected = new HashMap<>();
     google.bucket.objects(ROOT).forEach((key, object) -> expected.put(key, object.size()));
@@ -220,11 +218,10 @@ class GoogleMountTest {
     server.between(
         (request, plain) -> request.isFromMaster() ? plain.get() : google.pass(request, plain));
     try (GatewayFixture lake = new GatewayFixture(directory, store, store.options())) {
-      assertThatThrownBy(
-              () ->
-                  lake.s3.putObject(
-                      put -> put.bucket(lake.bucket).key(ROOT + "commit").ifNoneMatch("*"),
-                      RequestBody.fromString("second")))
+      assertThatThrownBy(() ->
+              lake.s3.putObject(
+                  put -> put.bucket(lake.bucket).key(ROOT + "commit").ifNoneMatch("*"),
+                  RequestBody.fromString("second")))
           .hasMessageContaining("Google Cloud Storage");
     }
     assertThat(google.bucket.object(ROOT + "commit").orElseThrow().size()).isOne();

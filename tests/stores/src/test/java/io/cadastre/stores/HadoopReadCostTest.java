@@ -113,11 +113,10 @@ class HadoopReadCostTest {
   @BeforeAll
   static void start(@TempDir java.nio.file.Path directory) {
     lake = new Lake(directory);
-    lake.s3.between(
-        (request, store) -> {
-          REQUESTS.add(request);
-          return store.get();
-        });
+    lake.s3.between((request, store) -> {
+      REQUESTS.add(request);
+      return store.get();
+    });
   }
 
   @AfterAll

@@ -99,12 +99,11 @@ class HdfsStoreFixture implements ReadableStore {
 
   @Override
   public void append(String path, int size) {
-    doing(
-        () -> {
-          try (OutputStream out = cluster.files().append(at(path))) {
-            out.write(new byte[size]);
-          }
-        });
+    doing(() -> {
+      try (OutputStream out = cluster.files().append(at(path))) {
+        out.write(new byte[size]);
+      }
+    });
   }
 
   @Override

@@ -194,12 +194,10 @@ class HdfsTrashTest {
     FileSystem.mkdirs(store, trash, new FsPermission("777"));
     for (String owner : List.of("mallory", "alice")) {
       store.setOwner(trash, owner, null);
-      assertThatThrownBy(
-              () ->
-                  as(
-                      "alice",
-                      files ->
-                          Trash.moveToAppropriateTrash(files, new Path(lake, "alice/a"), client)))
+      assertThatThrownBy(() ->
+              as(
+                  "alice",
+                  files -> Trash.moveToAppropriateTrash(files, new Path(lake, "alice/a"), client)))
           .cause()
           .hasMessageContaining(
               owner.equals("alice") ? "admits other users" : "belongs to mallory");

@@ -103,12 +103,11 @@ class LockedCopyTest {
   private void assertLocked(ObjectLock lock) {
     assertThat(versions())
         .isNotEmpty()
-        .allSatisfy(
-            version -> {
-              HeadObjectResponse head = s3.headObject(it -> it.bucket(bucket).key(version.key()));
-              assertThat(head.objectLockRetainUntilDate()).isEqualTo(lock.until());
-              assertThat(head.objectLockModeAsString()).isEqualTo(lock.mode().name());
-            });
+        .allSatisfy(version -> {
+          HeadObjectResponse head = s3.headObject(it -> it.bucket(bucket).key(version.key()));
+          assertThat(head.objectLockRetainUntilDate()).isEqualTo(lock.until());
+          assertThat(head.objectLockModeAsString()).isEqualTo(lock.mode().name());
+        });
   }
 
   @Test
@@ -154,10 +153,9 @@ class LockedCopyTest {
     run(SOURCE, lockOn(0, ObjectLock.Mode.COMPLIANCE));
     Repository earlier = new Repository(new EarlierFiles(copy, lastWriteMillis()));
     for (ObjectVersion version : versions()) {
-      assertThatThrownBy(
-              () ->
-                  s3.deleteObject(
-                      it -> it.bucket(bucket).key(version.key()).versionId(version.versionId())))
+      assertThatThrownBy(() ->
+              s3.deleteObject(
+                  it -> it.bucket(bucket).key(version.key()).versionId(version.versionId())))
           .hasMessageContaining("WORM");
       s3.putObject(it -> it.bucket(bucket).key(version.key()), RequestBody.fromString("forged"));
       s3.deleteObject(it -> it.bucket(bucket).key(version.key()));

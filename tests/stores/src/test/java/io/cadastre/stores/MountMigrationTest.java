@@ -106,12 +106,11 @@ class MountMigrationTest {
 
       awaitCorrected(master.client());
       await()
-          .until(
-              () -> {
-                try (AppliedView view = master.view()) {
-                  return view.totals(InodeRow.ROOT_ID).files() == 2;
-                }
-              });
+          .until(() -> {
+            try (AppliedView view = master.view()) {
+              return view.totals(InodeRow.ROOT_ID).files() == 2;
+            }
+          });
     }
   }
 

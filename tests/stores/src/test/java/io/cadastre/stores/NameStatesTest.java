@@ -57,12 +57,10 @@ class NameStatesTest extends AbstractKeysTest {
         .containsExactlyElementsOf(Stream.of(NameState.values()).map(Enum::name).toList());
     return rows.stream()
         .skip(2)
-        .flatMap(
-            row ->
-                IntStream.range(0, states.size())
-                    .mapToObj(
-                        column ->
-                            Arguments.of(row.get(0), states.get(column), row.get(column + 1))));
+        .flatMap(row ->
+            IntStream.range(0, states.size())
+                .mapToObj(
+                    column -> Arguments.of(row.get(0), states.get(column), row.get(column + 1))));
   }
 
   @ParameterizedTest(name = "{0}, {1}: {2}")

@@ -77,22 +77,20 @@ record Notifications(RealS3 kind, String url, String secret) {
             .build();
     SdkHttpRequest signed =
         AwsV4HttpSigner.create()
-            .sign(
-                sign ->
-                    sign.identity(AwsBasicCredentials.create(S3Server.KEY_ID, S3Server.SECRET))
-                        .request(unsigned)
-                        .payload(ContentStreamProvider.fromUtf8String(form))
-                        .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, "sns")
-                        .putProperty(AwsV4HttpSigner.REGION_NAME, "us-east-1"))
+            .sign(sign ->
+                sign.identity(AwsBasicCredentials.create(S3Server.KEY_ID, S3Server.SECRET))
+                    .request(unsigned)
+                    .payload(ContentStreamProvider.fromUtf8String(form))
+                    .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, "sns")
+                    .putProperty(AwsV4HttpSigner.REGION_NAME, "us-east-1"))
             .request();
     HttpRequest.Builder request =
         HttpRequest.newBuilder(signed.getUri()).POST(HttpRequest.BodyPublishers.ofString(form));
-    signed.forEachHeader(
-        (name, values) -> {
-          if (!name.equalsIgnoreCase("Host")) {
-            request.header(name, values.get(0));
-          }
-        });
+    signed.forEachHeader((name, values) -> {
+      if (!name.equalsIgnoreCase("Host")) {
+        request.header(name, values.get(0));
+      }
+    });
     String response =
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)

@@ -266,16 +266,15 @@ class RealListingsTest {
       String token = next;
       boolean owner = forwarded || pages % 2 == 1;
       ListObjectsV2Response page =
-          lake.s3.listObjectsV2(
-              r ->
-                  r.bucket(bucket)
-                      .prefix(prefix)
-                      .delimiter(delimiter)
-                      .startAfter(after)
-                      .continuationToken(token)
-                      .maxKeys(maxKeys)
-                      .fetchOwner(owner)
-                      .encodingType("url"));
+          lake.s3.listObjectsV2(r ->
+              r.bucket(bucket)
+                  .prefix(prefix)
+                  .delimiter(delimiter)
+                  .startAfter(after)
+                  .continuationToken(token)
+                  .maxKeys(maxKeys)
+                  .fetchOwner(owner)
+                  .encodingType("url"));
       listed.addAll(sorted(entries(page).toList()));
       next = page.nextContinuationToken();
     }
@@ -286,16 +285,14 @@ class RealListingsTest {
   private List<String> files(String directory, ListOptions options) {
     List<String> files = new ArrayList<>();
     try (ListStream pages = client.list(name(mount + "/" + directory), options)) {
-      pages.forEachRemaining(
-          page ->
-              page.entries().stream()
-                  .filter(entry -> entry.getKind() == InodeKind.FILE)
-                  .map(
-                      entry ->
-                          options.recursive()
-                              ? entry.getPath().substring(mount.length() + 1)
-                              : directory + entry.getName())
-                  .forEach(files::add));
+      pages.forEachRemaining(page ->
+          page.entries().stream()
+              .filter(entry -> entry.getKind() == InodeKind.FILE)
+              .map(entry ->
+                  options.recursive()
+                      ? entry.getPath().substring(mount.length() + 1)
+                      : directory + entry.getName())
+              .forEach(files::add));
     }
     return files;
   }

@@ -166,14 +166,12 @@ class RealWebhookTest {
   private Map<String, Long> listedSizes() {
     Map<String, Long> listed = new TreeMap<>();
     try (ListStream pages = client.list("/m", ListOptions.DEFAULT.withRecursive(true))) {
-      pages.forEachRemaining(
-          page ->
-              page.entries().stream()
-                  // An empty directory would be a leftover, so it is included.
-                  .filter(entry -> entry.getChildCount() == 0)
-                  .forEach(
-                      entry ->
-                          listed.put(entry.getPath().substring("/m/".length()), entry.getSize())));
+      pages.forEachRemaining(page ->
+          page.entries().stream()
+              // An empty directory would be a leftover, so it is included.
+              .filter(entry -> entry.getChildCount() == 0)
+              .forEach(
+                  entry -> listed.put(entry.getPath().substring("/m/".length()), entry.getSize())));
     }
     return listed;
   }

@@ -95,15 +95,14 @@ class S3BatchesTest extends AbstractMountedBucketTest {
   void theMarkersOfManyDirectoriesAreCreatedConcurrentlyAndBeforeTheLastComparison() {
     start("a/f", "b/f", "c/f");
     CountDownLatch sent = new CountDownLatch(3);
-    s3.between(
-        (request, store) -> {
-          if (request.operation() == BucketOperation.PUT_OBJECT) {
-            sent.countDown();
-            await().until(() -> sent.getCount() == 0);
-            write("c/f", "newer");
-          }
-          return store.get();
-        });
+    s3.between((request, store) -> {
+      if (request.operation() == BucketOperation.PUT_OBJECT) {
+        sent.countDown();
+        await().until(() -> sent.getCount() == 0);
+        write("c/f", "newer");
+      }
+      return store.get();
+    });
 
     assertThat(failure(() -> client.deleteFiles(List.of("/m/a/f", "/m/b/f", "/m/c/f"))).code())
         .isEqualTo(ErrorCode.INODE_CHANGED);
@@ -145,14 +144,13 @@ class S3BatchesTest extends AbstractMountedBucketTest {
     master.withRatis().with("cadastre.master.ufs.deadline", "2s");
     start(KEYS.toArray(String[]::new));
     AtomicBoolean outage = new AtomicBoolean();
-    s3.between(
-        (request, store) -> {
-          if (request.operation() == BucketOperation.DELETE_OBJECTS && !outage.get()) {
-            KEYS.stream().limit(deleted).forEach(bucket::remove);
-            outage.set(true);
-          }
-          return outage.get() ? null : store.get();
-        });
+    s3.between((request, store) -> {
+      if (request.operation() == BucketOperation.DELETE_OBJECTS && !outage.get()) {
+        KEYS.stream().limit(deleted).forEach(bucket::remove);
+        outage.set(true);
+      }
+      return outage.get() ? null : store.get();
+    });
     CompletableFuture<Answer<Done>> delete = client.submit(Operation.deleteFiles(PATHS));
     await().untilTrue(outage);
 
@@ -214,13 +212,12 @@ class S3BatchesTest extends AbstractMountedBucketTest {
 
   /** Leaves out the periodic check of the mount's root. */
   private void recordRequests() {
-    s3.between(
-        (request, store) -> {
-          if (!isCheckOfRoot(request)) {
-            requests.add(request.operation());
-          }
-          return store.get();
-        });
+    s3.between((request, store) -> {
+      if (!isCheckOfRoot(request)) {
+        requests.add(request.operation());
+      }
+      return store.get();
+    });
   }
 
   private static boolean isCheckOfRoot(MemoryBucket.Request request) {

@@ -97,12 +97,11 @@ class S3CommitRightsTest extends AbstractMountedBucketTest {
 
     time.advance(Duration.ofHours(25));
     await()
-        .until(
-            () -> {
-              try (AppliedView view = master.view()) {
-                return view.leaseCount() == 0;
-              }
-            });
+        .until(() -> {
+          try (AppliedView view = master.view()) {
+            return view.leaseCount() == 0;
+          }
+        });
 
     assertThat(access("/m/s/" + name)).isEqualTo(written ? "bob 600" : "alice 644");
   }

@@ -44,16 +44,15 @@ class S3CopiesTest extends AbstractMountedBucketTest {
     start("d/f");
     String original = client.getStatus("/m/d/f").value().getFingerprint();
     AtomicBoolean replaced = new AtomicBoolean();
-    s3.between(
-        (request, store) -> {
-          boolean deleting =
-              master.leadership().intents().stepped().stream()
-                  .anyMatch(rename -> rename.report().getPhase().equals("DELETING"));
-          if (deleting && !replaced.getAndSet(true)) {
-            write("e/f", "new");
-          }
-          return store.get();
-        });
+    s3.between((request, store) -> {
+      boolean deleting =
+          master.leadership().intents().stepped().stream()
+              .anyMatch(rename -> rename.report().getPhase().equals("DELETING"));
+      if (deleting && !replaced.getAndSet(true)) {
+        write("e/f", "new");
+      }
+      return store.get();
+    });
 
     client.rename("/m/d", "/m/e", false);
 
@@ -209,11 +208,10 @@ class S3CopiesTest extends AbstractMountedBucketTest {
   void aSmallFileIsRenamedIfTheEndpointCopiesNoPartOfIt() {
     options.remove("s3.conditions");
     start("f");
-    s3.between(
-        (request, store) ->
-            request.operation() == BucketOperation.COPY_PART
-                ? MemoryBucket.Answer.error(400, "InvalidRequest")
-                : store.get());
+    s3.between((request, store) ->
+        request.operation() == BucketOperation.COPY_PART
+            ? MemoryBucket.Answer.error(400, "InvalidRequest")
+            : store.get());
 
     client.rename("/m/f", "/m/g", false);
 
@@ -228,17 +226,16 @@ class S3CopiesTest extends AbstractMountedBucketTest {
     start("a", "b");
     client.rename("/m/a", "/m/unchanged", false);
     client.rename("/m/b", "/m/replaced", false);
-    s3.between(
-        (request, store) -> {
-          if (!request.method().equals("DELETE") || !request.headers().containsKey("if-match")) {
-            return store.get();
-          }
-          if (request.key().endsWith("replaced")) {
-            bucket.write(request.key(), "of another program");
-          }
-          byte[] refusal = MemoryBucket.Answer.error(412, "PreconditionFailed").body();
-          return new MemoryBucket.Answer(412, Map.of("x-trans-id", "tx1"), refusal);
-        });
+    s3.between((request, store) -> {
+      if (!request.method().equals("DELETE") || !request.headers().containsKey("if-match")) {
+        return store.get();
+      }
+      if (request.key().endsWith("replaced")) {
+        bucket.write(request.key(), "of another program");
+      }
+      byte[] refusal = MemoryBucket.Answer.error(412, "PreconditionFailed").body();
+      return new MemoryBucket.Answer(412, Map.of("x-trans-id", "tx1"), refusal);
+    });
 
     client.delete("/m/unchanged", DeleteOptions.DEFAULT);
     failure(() -> client.delete("/m/replaced", DeleteOptions.DEFAULT));
@@ -275,13 +272,12 @@ class S3CopiesTest extends AbstractMountedBucketTest {
   }
 
   private void ignoreHeader(String name) {
-    s3.between(
-        (request, store) -> {
-          Map<String, String> headers = new HashMap<>(request.headers());
-          headers.remove(name);
-          return bucket.answer(
-              new MemoryBucket.Request(
-                  request.method(), request.key(), request.query(), headers, request.body()));
-        });
+    s3.between((request, store) -> {
+      Map<String, String> headers = new HashMap<>(request.headers());
+      headers.remove(name);
+      return bucket.answer(
+          new MemoryBucket.Request(
+              request.method(), request.key(), request.query(), headers, request.body()));
+    });
   }
 }

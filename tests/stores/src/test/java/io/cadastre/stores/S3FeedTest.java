@@ -65,13 +65,8 @@ class S3FeedTest {
                 RequestBody.fromString(contents))
             .eTag();
     CompletedPart part = CompletedPart.builder().partNumber(1).eTag(etag).build();
-    s3.completeMultipartUpload(
-        request ->
-            request
-                .bucket(name)
-                .key(key)
-                .uploadId(id)
-                .multipartUpload(upload -> upload.parts(part)));
+    s3.completeMultipartUpload(request ->
+        request.bucket(name).key(key).uploadId(id).multipartUpload(upload -> upload.parts(part)));
   }
 
   /** The changes of files since the last call. */

@@ -242,10 +242,8 @@ class S3HiddenNamesTest extends AbstractKeysTest {
     includeAll();
 
     assertThat(
-            failure(
-                    () ->
-                        bob.createFile(
-                            "/m/shared/alice/mine", FileOptions.DEFAULT.withParents(true)))
+            failure(() ->
+                    bob.createFile("/m/shared/alice/mine", FileOptions.DEFAULT.withParents(true)))
                 .code())
         .isEqualTo(ErrorCode.PERMISSION_DENIED);
     assertThat(client.getStatus("/m/shared/alice").value().getOwner()).isEqualTo("alice");

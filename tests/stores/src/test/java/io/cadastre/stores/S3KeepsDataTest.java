@@ -41,12 +41,11 @@ class S3KeepsDataTest extends AbstractMountedBucketTest {
     bucket.writeLarge("new", "new", size, Map.of());
     start("old");
     List<String> deleted = new CopyOnWriteArrayList<>();
-    bucket.observe(
-        (key, before, after, request) -> {
-          if (after == null) {
-            deleted.add(key);
-          }
-        });
+    bucket.observe((key, before, after, request) -> {
+      if (after == null) {
+        deleted.add(key);
+      }
+    });
 
     client.rename("/m/new", "/m/old", true);
 

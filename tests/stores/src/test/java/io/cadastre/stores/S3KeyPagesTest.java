@@ -190,15 +190,14 @@ class S3KeyPagesTest extends AbstractKeysTest {
     client.getStatus("/m/d/f");
     Runnable sync = () -> load("/m/d", LoadOptions.DEFAULT.withForce(true));
     AtomicBoolean first = new AtomicBoolean(true);
-    s3.between(
-        (request, store) -> {
-          MemoryBucket.Answer older = store.get();
-          if (request.query().containsKey("delimiter") && first.getAndSet(false)) {
-            put("d/");
-            sync.run();
-          }
-          return older;
-        });
+    s3.between((request, store) -> {
+      MemoryBucket.Answer older = store.get();
+      if (request.query().containsKey("delimiter") && first.getAndSet(false)) {
+        put("d/");
+        sync.run();
+      }
+      return older;
+    });
     sync.run();
     assertThat(first).isFalse();
     awaitOutcome("d/", Outcome.SERVED);

@@ -105,13 +105,12 @@ class S3LargeChangesTest {
   private void outageFrom(Predicate<HttpFaultProxy.Request> first) {
     AtomicBoolean begun = new AtomicBoolean();
     proxy
-        .on(
-            request -> {
-              if (first.test(request) && begun.compareAndSet(false, true)) {
-                outage.set(true);
-              }
-              return outage.get();
-            })
+        .on(request -> {
+          if (first.test(request) && begun.compareAndSet(false, true)) {
+            outage.set(true);
+          }
+          return outage.get();
+        })
         .busy();
   }
 
@@ -135,10 +134,8 @@ class S3LargeChangesTest {
   private void awaitLengthyOutage() {
     await().untilTrue(outage);
     await()
-        .until(
-            () ->
-                master.leadership().intents().stepped().stream()
-                    .anyMatch(SteppedIntent::isLengthy));
+        .until(() ->
+            master.leadership().intents().stepped().stream().anyMatch(SteppedIntent::isLengthy));
   }
 
   private List<RunningChange> running() {

@@ -47,12 +47,10 @@ class S3MarkersTest extends AbstractMountedBucketTest {
 
   private void recordRequests() {
     requests.clear();
-    s3.between(
-        (request, store) -> {
-          requests.add(
-              request.method() + " " + request.query().getOrDefault("prefix", request.key()));
-          return store.get();
-        });
+    s3.between((request, store) -> {
+      requests.add(request.method() + " " + request.query().getOrDefault("prefix", request.key()));
+      return store.get();
+    });
   }
 
   private void upload(String key) {
@@ -298,13 +296,12 @@ class S3MarkersTest extends AbstractMountedBucketTest {
   void twoMountsThatRemoveTheLastEntriesKeepTheirDirectory(String change) {
     start(change.equals("delete") ? "d/0" : "d/0/f", "d/1", "other");
     mount("/peer");
-    s3.between(
-        (request, store) -> {
-          if (request.operation().name().startsWith("DELETE")) {
-            bucket.remove("d/1");
-          }
-          return store.get();
-        });
+    s3.between((request, store) -> {
+      if (request.operation().name().startsWith("DELETE")) {
+        bucket.remove("d/1");
+      }
+      return store.get();
+    });
 
     switch (change) {
       case "delete" -> client.delete("/m/d/0", DeleteOptions.DEFAULT);
@@ -320,14 +317,13 @@ class S3MarkersTest extends AbstractMountedBucketTest {
   void concurrentDeletesOfTheLastFilesKeepTheirDirectory() {
     start("d/0", "d/1");
     CountDownLatch sent = new CountDownLatch(2);
-    s3.between(
-        (request, store) -> {
-          if (request.operation() == DELETE_OBJECT) {
-            sent.countDown();
-            await().until(() -> sent.getCount() == 0);
-          }
-          return store.get();
-        });
+    s3.between((request, store) -> {
+      if (request.operation() == DELETE_OBJECT) {
+        sent.countDown();
+        await().until(() -> sent.getCount() == 0);
+      }
+      return store.get();
+    });
 
     CompletableFuture.allOf(
             client.async().delete("/m/d/0", DeleteOptions.DEFAULT),
@@ -429,19 +425,16 @@ class S3MarkersTest extends AbstractMountedBucketTest {
     start("other");
     int writers = 6;
     CountDownLatch atStore = new CountDownLatch(writers - 1);
-    s3.between(
-        (request, store) -> {
-          String prefix = request.query().getOrDefault("prefix", "");
-          if (prefix.equals("t")) {
-            await()
-                .until(
-                    () -> master.leadership().locks().snapshot(writers).waiting() == writers - 1);
-          } else if (prefix.startsWith("t/")) {
-            atStore.countDown();
-            await().until(() -> atStore.getCount() == 0);
-          }
-          return store.get();
-        });
+    s3.between((request, store) -> {
+      String prefix = request.query().getOrDefault("prefix", "");
+      if (prefix.equals("t")) {
+        await().until(() -> master.leadership().locks().snapshot(writers).waiting() == writers - 1);
+      } else if (prefix.startsWith("t/")) {
+        atStore.countDown();
+        await().until(() -> atStore.getCount() == 0);
+      }
+      return store.get();
+    });
 
     IntStream.range(0, writers)
         .mapToObj(day -> client.async().createFile("/m/t/day=" + day + "/f", UPLOAD))

@@ -46,14 +46,11 @@ class S3MountMistakesTest {
               "off",
               "requests.per.second",
               "x")
-          .forEach(
-              (name, value) ->
-                  assertThatThrownBy(
-                          () ->
-                              client.updateMount(
-                                  "/m", MountChanges.NONE.withSet(Map.of(name, value))))
-                      .isInstanceOf(MetadataException.class)
-                      .hasMessageContaining(name));
+          .forEach((name, value) ->
+              assertThatThrownBy(() ->
+                      client.updateMount("/m", MountChanges.NONE.withSet(Map.of(name, value))))
+                  .isInstanceOf(MetadataException.class)
+                  .hasMessageContaining(name));
 
       MountChanges sameKeys = MountChanges.NONE.withSet(bucket.options());
       assertThat(client.updateMount("/m", sameKeys).value().getNotice()).isEmpty();

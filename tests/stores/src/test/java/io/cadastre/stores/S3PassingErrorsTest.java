@@ -53,11 +53,10 @@ class S3PassingErrorsTest extends AbstractMountedBucketTest {
     options.put("s3.retries.max", "0");
     start("d/a");
     AtomicBoolean throttled = new AtomicBoolean();
-    s3.between(
-        (request, store) ->
-            request.operation() == BucketOperation.COPY_OBJECT && !throttled.getAndSet(true)
-                ? Answer.error(503, "SlowDown")
-                : store.get());
+    s3.between((request, store) ->
+        request.operation() == BucketOperation.COPY_OBJECT && !throttled.getAndSet(true)
+            ? Answer.error(503, "SlowDown")
+            : store.get());
 
     client.rename("/m/d", "/m/e", false);
 
@@ -71,15 +70,14 @@ class S3PassingErrorsTest extends AbstractMountedBucketTest {
     bucket.writeLarge("d/a", "data", size, Map.of());
     start();
     AtomicInteger copies = new AtomicInteger();
-    s3.between(
-        (request, store) -> {
-          Answer answer = store.get();
-          if (request.operation() == lost && answer.status() == 200) {
-            copies.incrementAndGet();
-            return null;
-          }
-          return answer;
-        });
+    s3.between((request, store) -> {
+      Answer answer = store.get();
+      if (request.operation() == lost && answer.status() == 200) {
+        copies.incrementAndGet();
+        return null;
+      }
+      return answer;
+    });
 
     client.rename("/m/" + source, "/m/e", false);
 

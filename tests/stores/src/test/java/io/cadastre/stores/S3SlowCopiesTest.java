@@ -42,11 +42,10 @@ class S3SlowCopiesTest extends AbstractMountedBucketTest {
 
   @BeforeEach
   void record() {
-    s3.between(
-        (request, store) -> {
-          requests.add(request);
-          return request.operation() == refused ? refusal : store.get();
-        });
+    s3.between((request, store) -> {
+      requests.add(request);
+      return request.operation() == refused ? refusal : store.get();
+    });
   }
 
   private long count(BucketOperation operation) {
@@ -113,12 +112,11 @@ class S3SlowCopiesTest extends AbstractMountedBucketTest {
     bucket.writeLarge("f", "new", 100 * MIB, Map.of());
     write("g", "old");
     options.put("s3.retries.max", "0");
-    s3.between(
-        (request, store) -> {
-          requests.add(request);
-          Answer answer = bucket.answer(request);
-          return request.operation() == COPY_OBJECT ? null : answer;
-        });
+    s3.between((request, store) -> {
+      requests.add(request);
+      Answer answer = bucket.answer(request);
+      return request.operation() == COPY_OBJECT ? null : answer;
+    });
     startSlowBucket();
 
     CompletableFuture<?> rename = startRename("/m/f", "/m/g", true);
@@ -126,11 +124,9 @@ class S3SlowCopiesTest extends AbstractMountedBucketTest {
     waitUntil(ofTheCall::expired);
     // Each further attempt begins with a look at the destination.
     int before = requests.size();
-    waitUntil(
-        () ->
-            rename.isDone()
-                || requests.stream().skip(before).filter(sent -> sent.key().equals("g")).count()
-                    > 2);
+    waitUntil(() ->
+        rename.isDone()
+            || requests.stream().skip(before).filter(sent -> sent.key().equals("g")).count() > 2);
     endCopies(rename);
 
     assertThat(rename).isCompleted();
@@ -162,11 +158,10 @@ class S3SlowCopiesTest extends AbstractMountedBucketTest {
   void annotationsAreKeptOrTheRenameIsRefused() {
     options.remove("s3.conditions");
     Map<String, Long> sizes = Map.of("small", 4L, "large", LARGE, "huge", BEYOND_COPY_OBJECT);
-    sizes.forEach(
-        (key, size) -> {
-          bucket.writeLarge(key, "data", size, Map.of());
-          bucket.annotate(key, "lineage", "job 7");
-        });
+    sizes.forEach((key, size) -> {
+      bucket.writeLarge(key, "data", size, Map.of());
+      bucket.annotate(key, "lineage", "job 7");
+    });
     start();
 
     client.rename("/m/small", "/m/a", false);
@@ -228,13 +223,12 @@ class S3SlowCopiesTest extends AbstractMountedBucketTest {
   void anEndpointThatReturnsTheObjectInsteadOfItsAnnotationsIsAskedOnce() {
     options.put("s3.single.copy.max", "5MB");
     write("f", "<AnnotationEntry>".repeat(400_000));
-    s3.between(
-        (request, store) -> {
-          requests.add(request);
-          return request.operation() == GET_ANNOTATIONS
-              ? bucket.answer(new Request("GET", request.key(), Map.of(), Map.of(), new byte[0]))
-              : store.get();
-        });
+    s3.between((request, store) -> {
+      requests.add(request);
+      return request.operation() == GET_ANNOTATIONS
+          ? bucket.answer(new Request("GET", request.key(), Map.of(), Map.of(), new byte[0]))
+          : store.get();
+    });
     start();
 
     client.rename("/m/f", "/m/g", false);

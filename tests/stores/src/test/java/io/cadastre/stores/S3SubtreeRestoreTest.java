@@ -50,7 +50,8 @@ class S3SubtreeRestoreTest {
               missing in store: /m/t/gone
               missing in store: /m/t/gone/z
               changed in store: /m/t/z
-              Restored 8 of 12 entries""");
+              Restored 8 of 12 entries\
+              """);
       shell.run("fs", "update-mount", "--activate", "/m").succeeds();
       shell.run("fs", "diff", "-R", "/m").succeeds();
     }

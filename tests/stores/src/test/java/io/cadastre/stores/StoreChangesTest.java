@@ -53,14 +53,13 @@ class StoreChangesTest {
         .skip(1)
         .takeWhile(line -> line.startsWith("|"))
         .map(line -> line.split(" *\\| *", -1))
-        .map(
-            cells ->
-                new Row(
-                    cells[1],
-                    cells[2],
-                    cells[3],
-                    cells[4].replaceAll("`|,.*", ""),
-                    cells[5].equals("yes")))
+        .map(cells ->
+            new Row(
+                cells[1],
+                cells[2],
+                cells[3],
+                cells[4].replaceAll("`|,.*", ""),
+                cells[5].equals("yes")))
         .toList();
   }
 
@@ -161,18 +160,16 @@ class StoreChangesTest {
   private Map<String, Listed> files() {
     Map<String, Listed> files = new TreeMap<>();
     try (ListStream pages = master.client().list("/m", ListOptions.DEFAULT.withRecursive(true))) {
-      pages.forEachRemaining(
-          page ->
-              page.entries().stream()
-                  .filter(entry -> entry.getKind() == InodeKind.FILE)
-                  .forEach(
-                      file ->
-                          files.put(
-                              file.getPath().substring("/m/".length()),
-                              new Listed(
-                                  file.getSize(),
-                                  file.getMtimeMillis() / 1_000,
-                                  file.getFingerprint().split("-", 2)[1]))));
+      pages.forEachRemaining(page ->
+          page.entries().stream()
+              .filter(entry -> entry.getKind() == InodeKind.FILE)
+              .forEach(file ->
+                  files.put(
+                      file.getPath().substring("/m/".length()),
+                      new Listed(
+                          file.getSize(),
+                          file.getMtimeMillis() / 1_000,
+                          file.getFingerprint().split("-", 2)[1]))));
     }
     return files;
   }

@@ -168,16 +168,14 @@ class StoreEventsProof {
       Map<String, CompletableFuture<Answer<FileStatus>>> asked = new HashMap<>();
       unseen
           .keySet()
-          .forEach(
-              path ->
-                  asked.put(
-                      path, client.submit(Operation.getStatus("/m/" + path, ReadOptions.DEFAULT))));
-      asked.forEach(
-          (path, answer) -> {
-            if (answer.join().value().getSize() == 2) {
-              seconds.add((System.nanoTime() - unseen.remove(path)) / 1e9);
-            }
-          });
+          .forEach(path ->
+              asked.put(
+                  path, client.submit(Operation.getStatus("/m/" + path, ReadOptions.DEFAULT))));
+      asked.forEach((path, answer) -> {
+        if (answer.join().value().getSize() == 2) {
+          seconds.add((System.nanoTime() - unseen.remove(path)) / 1e9);
+        }
+      });
       // Whoever asks without a pause takes the processors from those who are asked.
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
     }

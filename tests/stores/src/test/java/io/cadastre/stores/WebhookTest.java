@@ -76,9 +76,9 @@ class WebhookTest {
 
   private static String event(String source, String key) {
     return """
-        {"Records":[{"eventSource":"%s","eventName":"s3:ObjectCreated:Put",
-        "s3":{"bucket":{"name":"%s"},"object":{"key":"%s"}}}]}
-        """
+    {"Records":[{"eventSource":"%s","eventName":"s3:ObjectCreated:Put",
+    "s3":{"bucket":{"name":"%s"},"object":{"key":"%s"}}}]}
+    """
         .formatted(source, S3Server.BUCKET, key);
   }
 
@@ -118,11 +118,10 @@ class WebhookTest {
     return master
         .http("/metrics")
         .lines()
-        .filter(
-            line ->
-                line.startsWith("cadastre_ufs_requests_total")
-                    && line.contains("\"/m\"")
-                    && line.contains('"' + kind + '"'))
+        .filter(line ->
+            line.startsWith("cadastre_ufs_requests_total")
+                && line.contains("\"/m\"")
+                && line.contains('"' + kind + '"'))
         .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' '))))
         .findFirst()
         .orElseThrow();
@@ -167,9 +166,8 @@ class WebhookTest {
           "/replicated", LoadOptions.DEFAULT.withRecursive(true).withForce(true), progress -> {});
       MemoryBucket replica = new MemoryBucket();
       replica.write("root/d/f", "x");
-      store.between(
-          (request, real) ->
-              request.method().equals("HEAD") ? replica.answer(request) : real.get());
+      store.between((request, real) ->
+          request.method().equals("HEAD") ? replica.answer(request) : real.get());
 
       store.bucket.remove("root/d/f");
       String removal =
@@ -241,20 +239,15 @@ class WebhookTest {
     assertThat(client.listMounts().value().toString()).doesNotContain(NEXT);
 
     Path weak = Files.writeString(directory.resolve("weak"), "hunter2");
-    assertThatThrownBy(
-            () ->
-                mount(
-                    "/weak",
-                    "s3://" + S3Server.BUCKET + "/weak",
-                    Map.of("s3.events.secret", "file:" + weak)))
+    assertThatThrownBy(() ->
+            mount(
+                "/weak",
+                "s3://" + S3Server.BUCKET + "/weak",
+                Map.of("s3.events.secret", "file:" + weak)))
         .hasMessageContaining("at least 16")
         .hasMessageNotContaining("hunter2");
-    assertThatThrownBy(
-            () ->
-                mount(
-                    "/plain",
-                    "s3://" + S3Server.BUCKET + "/plain",
-                    Map.of("s3.events.secret", NEXT)))
+    assertThatThrownBy(() ->
+            mount("/plain", "s3://" + S3Server.BUCKET + "/plain", Map.of("s3.events.secret", NEXT)))
         .hasMessageContaining("must not be written to the journal");
   }
 
@@ -283,20 +276,18 @@ class WebhookTest {
     String event = event("minio:s3", "some/root/d/new");
 
     await()
-        .until(
-            () ->
-                post("/events/m", NEXT, event).statusCode() == 401
-                    && master
-                        .http("/health")
-                        .matches(
-                            "(?s)(?=.*STORE_EVENTS_FAILING).*is failing: [^\"]*sends a wrong secret.*"));
+        .until(() ->
+            post("/events/m", NEXT, event).statusCode() == 401
+                && master
+                    .http("/health")
+                    .matches(
+                        "(?s)(?=.*STORE_EVENTS_FAILING).*is failing: [^\"]*sends a wrong secret.*"));
     assertThat(names("/m/d")).contains("new");
 
     await()
-        .until(
-            () ->
-                post("/events/m", SECRET, event).statusCode() == 200
-                    && !master.http("/health").contains("STORE_EVENTS_FAILING"));
+        .until(() ->
+            post("/events/m", SECRET, event).statusCode() == 200
+                && !master.http("/health").contains("STORE_EVENTS_FAILING"));
   }
 
   @Test
@@ -304,10 +295,9 @@ class WebhookTest {
     master.with("cadastre.master.ufs.events.max.delay", "200ms").restart();
     String event = event("minio:s3", "some/root/d/never-written");
     await()
-        .until(
-            () ->
-                post("/events/m", NEXT, event).statusCode() == 401
-                    && master.http("/health").contains("wrong secret"));
+        .until(() ->
+            post("/events/m", NEXT, event).statusCode() == 401
+                && master.http("/health").contains("wrong secret"));
     await().until(() -> !master.http("/health").contains("wrong secret"));
     assertThat(master.http("/health")).doesNotContain("STORE_EVENTS");
   }

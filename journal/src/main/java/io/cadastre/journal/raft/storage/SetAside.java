@@ -87,13 +87,12 @@ public final class SetAside {
     return directories().stream()
         .filter(aside -> Files.exists(aside.resolve(NodeIdentity.FILE)))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new MetadataException(
-                        ErrorCode.NOT_FOUND,
-                        "There is nothing to undo: no restore or recovery has moved files aside in"
-                            + " this storage directory")
-                    .with("directory", storage));
+        .orElseThrow(() ->
+            new MetadataException(
+                    ErrorCode.NOT_FOUND,
+                    "There is nothing to undo: no restore or recovery has moved files aside in"
+                        + " this storage directory")
+                .with("directory", storage));
   }
 
   /**

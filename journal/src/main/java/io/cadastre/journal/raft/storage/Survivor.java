@@ -35,15 +35,14 @@ public record Survivor(List<String> voters, byte[] alone) {
         all(members)
             .filter(peer -> peer.getId().toStringUtf8().equals(identity.raftId()))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new MetadataException(
-                            ErrorCode.CORRUPT,
-                            "The Raft log does not list this master as a member: it was removed, or"
-                                + " never added. Recover another master, or run `cadastre journal"
-                                + " backup` on this storage and then `cadastre journal restore"
-                                + " --take-over`")
-                        .with("file", file(storage, identity)));
+            .orElseThrow(() ->
+                new MetadataException(
+                        ErrorCode.CORRUPT,
+                        "The Raft log does not list this master as a member: it was removed, or"
+                            + " never added. Recover another master, or run `cadastre journal"
+                            + " backup` on this storage and then `cadastre journal restore"
+                            + " --take-over`")
+                    .with("file", file(storage, identity)));
     return new Survivor(
         members.getPeersList().stream().map(each -> each.getId().toStringUtf8()).toList(),
         alone(self, identity.nodeName()));

@@ -128,10 +128,9 @@ class TornTailTest {
     assertThat(segment).hasBinaryContent(Arrays.copyOf(before, offset));
     assertThat(kept())
         .singleElement()
-        .satisfies(
-            file ->
-                assertThat(file)
-                    .hasBinaryContent(Arrays.copyOfRange(before, offset, writtenEnd(before))));
+        .satisfies(file ->
+            assertThat(file)
+                .hasBinaryContent(Arrays.copyOfRange(before, offset, writtenEnd(before))));
     assertThat(LogSegments.of(directory, group).end()).isEqualTo(START + entries - 1);
   }
 

@@ -179,12 +179,11 @@ public final class ApiCalls {
               calls.user(request.getCaller(), exchange.principal()),
               request.getTimeoutMillis(),
               () -> forward(request))
-          .whenComplete(
-              (forwarded, failure) ->
-                  exchange.onEventLoop(
-                      failure == null
-                          ? () -> answered(forwarded)
-                          : () -> failed(MetadataExceptions.unwrap(failure))));
+          .whenComplete((forwarded, failure) ->
+              exchange.onEventLoop(
+                  failure == null
+                      ? () -> answered(forwarded)
+                      : () -> failed(MetadataExceptions.unwrap(failure))));
     }
 
     /** On another thread, because the first call to a leader sets up the connection to it. */

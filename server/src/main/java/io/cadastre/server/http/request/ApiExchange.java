@@ -242,8 +242,7 @@ public final class ApiExchange {
 
   /** Responds with this JSON, or with its failure, once it is complete. */
   public void answerLater(CompletableFuture<byte[]> json) {
-    json.whenComplete(
-        (body, failure) ->
-            onEventLoop(failure == null ? () -> answer(HttpStatus.OK, body) : () -> fail(failure)));
+    json.whenComplete((body, failure) ->
+        onEventLoop(failure == null ? () -> answer(HttpStatus.OK, body) : () -> fail(failure)));
   }
 }

@@ -60,15 +60,14 @@ public final class Arguments {
     if (client != null && !client.equals(Build.VERSION)) {
       checkClient(client.toString());
     }
-    sent.forEach(
-        (name, value) -> {
-          String current = field(route, name).orElseThrow(() -> unknown(route, name)).name();
-          String other = sentNames.put(current, name);
-          if (other != null) {
-            throw MetadataException.invalid(name, "is the same field as " + other + "; remove one");
-          }
-          values.put(current, value);
-        });
+    sent.forEach((name, value) -> {
+      String current = field(route, name).orElseThrow(() -> unknown(route, name)).name();
+      String other = sentNames.put(current, name);
+      if (other != null) {
+        throw MetadataException.invalid(name, "is the same field as " + other + "; remove one");
+      }
+      values.put(current, value);
+    });
     for (Field field : route.fields()) {
       if (field.required() && values.getOrDefault(field.name(), "").equals("")) {
         throw new MetadataException(
@@ -143,12 +142,11 @@ public final class Arguments {
       Object value = text.isBlank() ? Map.of() : JsonReader.read(text);
       if (value instanceof Map<?, ?> members) {
         Map<String, Object> values = new LinkedHashMap<>();
-        members.forEach(
-            (name, member) -> {
-              if (member != null) {
-                values.put((String) name, member);
-              }
-            });
+        members.forEach((name, member) -> {
+          if (member != null) {
+            values.put((String) name, member);
+          }
+        });
         return new Arguments(route, values);
       }
     } catch (IllegalArgumentException e) {

@@ -73,12 +73,11 @@ public final class Inputs<B> {
   private <V> Inputs<B> add(
       Field field, BiFunction<Arguments, String, Optional<V>> reader, BiConsumer<B, V> setter) {
     fields.add(field);
-    setters.add(
-        (arguments, builder) -> {
-          if (arguments.has(field.name())) {
-            reader.apply(arguments, field.name()).ifPresent(value -> setter.accept(builder, value));
-          }
-        });
+    setters.add((arguments, builder) -> {
+      if (arguments.has(field.name())) {
+        reader.apply(arguments, field.name()).ifPresent(value -> setter.accept(builder, value));
+      }
+    });
     return this;
   }
 

@@ -61,13 +61,13 @@ final class ClusterRoutes {
         .example(
             "",
             """
-                {"clusterId":"6f1c2a9e-4b7d-4e0a-9c35-8d2f0b7a1e44","epoch":1,"conflicts":[],
-                 "term":3,"leader":"m1","members":[{"name":"m1","role":"LEADER","voter":true,
-                 "raftAddress":"127.0.0.1:19870","clientAddress":"127.0.0.1:19871",
-                 "matchIndex":1042,"commitIndex":1042,"lastContactMillis":0,"state":"serving",
-                 "version":"0.6.0","commit":"0123abcd"}],"answeredBy":"m1",
-                 "pages":{"m1":"127.0.0.1:19872"}}
-                """);
+            {"clusterId":"6f1c2a9e-4b7d-4e0a-9c35-8d2f0b7a1e44","epoch":1,"conflicts":[],
+             "term":3,"leader":"m1","members":[{"name":"m1","role":"LEADER","voter":true,
+             "raftAddress":"127.0.0.1:19870","clientAddress":"127.0.0.1:19871",
+             "matchIndex":1042,"commitIndex":1042,"lastContactMillis":0,"state":"serving",
+             "version":"0.6.0","commit":"0123abcd"}],"answeredBy":"m1",
+             "pages":{"m1":"127.0.0.1:19872"}}
+            """);
   }
 
   private static Route warnings(ApiSources sources) {
@@ -82,9 +82,9 @@ final class ClusterRoutes {
         .example(
             "",
             """
-                {"warnings":[{"masters":["m2"],"code":"MEMBER_STALLED",
-                 "text":"This master is behind the leader and applies no entries"}],"unknown":{}}
-                """);
+            {"warnings":[{"masters":["m2"],"code":"MEMBER_STALLED",
+             "text":"This master is behind the leader and applies no entries"}],"unknown":{}}
+            """);
   }
 
   private static Route report(ApiSources sources) {
@@ -99,8 +99,8 @@ final class ClusterRoutes {
         .example(
             "",
             """
-                {"lines":[{"section":"master","key":"term","value":"3","name":"term","number":3}]}
-                """);
+            {"lines":[{"section":"master","key":"term","value":"3","name":"term","number":3}]}
+            """);
   }
 
   private static Route recent(RecentRates recent) {
@@ -115,11 +115,11 @@ final class ClusterRoutes {
         .example(
             "",
             """
-                {"newestMillis":1767268800000,"newest":"2026-01-01T12:00:00.000Z",
-                 "periodMillis":5000,"readsPerSecond":[120.4],"changesPerSecond":[8.2],
-                 "listedEntriesPerSecond":[950.0],"comparedEntriesPerSecond":[0.0],
-                 "errorsPerSecond":[0.2],"readMicrosP99":[410.5],"changeMicrosP99":[5200.0],
-                 "callsInProgress":[1.0],"heapBytes":[8.1E7]}
-                """);
+            {"newestMillis":1767268800000,"newest":"2026-01-01T12:00:00.000Z",
+             "periodMillis":5000,"readsPerSecond":[120.4],"changesPerSecond":[8.2],
+             "listedEntriesPerSecond":[950.0],"comparedEntriesPerSecond":[0.0],
+             "errorsPerSecond":[0.2],"readMicrosP99":[410.5],"changeMicrosP99":[5200.0],
+             "callsInProgress":[1.0],"heapBytes":[8.1E7]}
+            """);
   }
 }

@@ -69,18 +69,17 @@ public final class ClusterWarnings {
   private static Json merged(Map<String, CompletableFuture<Report>> reports) {
     Map<ReportLine, List<String>> masters = new LinkedHashMap<>();
     Map<String, String> unknown = new TreeMap<>();
-    reports.forEach(
-        (name, report) -> {
-          try {
-            for (ReportLine line : report.join().getLinesList()) {
-              if (line.getSection().equals("warnings")) {
-                masters.computeIfAbsent(line, key -> new ArrayList<>()).add(name);
-              }
-            }
-          } catch (CompletionException e) {
-            unknown.put(name, MetadataExceptions.unwrap(e).getMessage());
+    reports.forEach((name, report) -> {
+      try {
+        for (ReportLine line : report.join().getLinesList()) {
+          if (line.getSection().equals("warnings")) {
+            masters.computeIfAbsent(line, key -> new ArrayList<>()).add(name);
           }
-        });
+        }
+      } catch (CompletionException e) {
+        unknown.put(name, MetadataExceptions.unwrap(e).getMessage());
+      }
+    });
     return Json.object()
         .putAll(
             "warnings",

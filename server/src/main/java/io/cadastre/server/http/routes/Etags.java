@@ -73,9 +73,8 @@ final class Etags {
     String tail = tail(listing, variant) + "\"";
     return tags(header)
         .filter(tag -> tag.startsWith(head) && tag.endsWith(tail))
-        .map(
-            tag ->
-                tag.substring(head.length(), Math.max(head.length(), tag.length() - tail.length())))
+        .map(tag ->
+            tag.substring(head.length(), Math.max(head.length(), tag.length() - tail.length())))
         .filter(index -> INDEX.matcher(index).matches())
         .map(Long::parseLong)
         .max(Long::compare)

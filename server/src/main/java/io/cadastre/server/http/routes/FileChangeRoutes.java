@@ -79,11 +79,11 @@ final class FileChangeRoutes {
         .returns(FileSchemas.WRITTEN)
         .example(
             """
-                {"path":"/data/new","mode":"0750"}
-                """,
+            {"path":"/data/new","mode":"0750"}
+            """,
             """
-                {"path":"/data/new","id":18,"changed":true,"repeated":false,"stateIndex":1043}
-                """);
+            {"path":"/data/new","id":18,"changed":true,"repeated":false,"stateIndex":1043}
+            """);
   }
 
   private static Route create(ApiCalls calls) {
@@ -117,12 +117,12 @@ final class FileChangeRoutes {
         .returns(FileSchemas.WRITTEN)
         .example(
             """
-                {"path":"/data/b.csv"}
-                """,
+            {"path":"/data/b.csv"}
+            """,
             """
-                {"path":"/data/b.csv","id":19,"changed":true,"storeUri":"s3://bucket/b.csv",
-                 "repeated":false,"stateIndex":1043}
-                """);
+            {"path":"/data/b.csv","id":19,"changed":true,"storeUri":"s3://bucket/b.csv",
+             "repeated":false,"stateIndex":1043}
+            """);
   }
 
   private static Route complete(ApiCalls calls) {
@@ -159,11 +159,11 @@ final class FileChangeRoutes {
         .returns(FileSchemas.WRITTEN)
         .example(
             """
-                {"path":"/data/b.csv","id":19}
-                """,
+            {"path":"/data/b.csv","id":19}
+            """,
             """
-                {"path":"/data/b.csv","id":19,"changed":true,"repeated":false,"stateIndex":1043}
-                """);
+            {"path":"/data/b.csv","id":19,"changed":true,"repeated":false,"stateIndex":1043}
+            """);
   }
 
   private static Route abort(ApiCalls calls) {
@@ -182,11 +182,11 @@ final class FileChangeRoutes {
         .returns(FileSchemas.WRITTEN)
         .example(
             """
-                {"path":"/data/b.csv"}
-                """,
+            {"path":"/data/b.csv"}
+            """,
             """
-                {"path":"/data/b.csv","id":0,"changed":true,"repeated":false,"stateIndex":1043}
-                """);
+            {"path":"/data/b.csv","id":0,"changed":true,"repeated":false,"stateIndex":1043}
+            """);
   }
 
   private static Route delete(ApiCalls calls) {
@@ -219,11 +219,11 @@ final class FileChangeRoutes {
         .returns(FileSchemas.DELETED)
         .example(
             """
-                {"path":"/data/old","recursive":true}
-                """,
+            {"path":"/data/old","recursive":true}
+            """,
             """
-                {"path":"/data/old","deleted":true,"repeated":false,"stateIndex":1043}
-                """);
+            {"path":"/data/old","deleted":true,"repeated":false,"stateIndex":1043}
+            """);
   }
 
   private static Route rename(ApiCalls calls) {
@@ -250,12 +250,12 @@ final class FileChangeRoutes {
         .returns(FileSchemas.RENAMED)
         .example(
             """
-                {"source":"/data/b.csv","destination":"/data/c.csv"}
-                """,
+            {"source":"/data/b.csv","destination":"/data/c.csv"}
+            """,
             """
-                {"source":"/data/b.csv","destination":"/data/c.csv","repeated":false,
-                 "stateIndex":1043}
-                """);
+            {"source":"/data/b.csv","destination":"/data/c.csv","repeated":false,
+             "stateIndex":1043}
+            """);
   }
 
   private static Route attributes(ApiCalls calls) {
@@ -299,11 +299,11 @@ final class FileChangeRoutes {
         .returns(FileSchemas.ATTRIBUTES_SET)
         .example(
             """
-                {"path":"/data/a.csv","mode":"0640"}
-                """,
+            {"path":"/data/a.csv","mode":"0640"}
+            """,
             """
-                {"path":"/data/a.csv","changed":true,"repeated":false,"stateIndex":1043}
-                """);
+            {"path":"/data/a.csv","changed":true,"repeated":false,"stateIndex":1043}
+            """);
   }
 
   private static List<Xattr> xattrs(Map<String, String> values) {
@@ -313,12 +313,11 @@ final class FileChangeRoutes {
   private static List<Xattr> xattrs(
       Map<String, String> values, Function<String, ByteString> bytes) {
     return values.entrySet().stream()
-        .map(
-            xattr ->
-                Xattr.newBuilder()
-                    .setName(xattr.getKey())
-                    .setValue(bytes.apply(xattr.getValue()))
-                    .build())
+        .map(xattr ->
+            Xattr.newBuilder()
+                .setName(xattr.getKey())
+                .setValue(bytes.apply(xattr.getValue()))
+                .build())
         .toList();
   }
 

@@ -14,16 +14,16 @@ final class FileRoutes {
 
   private static final String STATUS_EXAMPLE =
       """
-          {"path":"/data/a.csv","type":"file","id":17,"size":1024,"childCount":null,
-           "owner":"alice","group":"staff","mode":"0644","modifiedMillis":1767268800000,
-           "modified":"2026-01-01T12:00:00.000Z","changedMillis":1767268860000,
-           "changed":"2026-01-01T12:01:00.000Z","createdMillis":1767268860000,
-           "created":"2026-01-01T12:01:00.000Z","incomplete":false,
-           "storeUri":"s3://bucket/a.csv","mountPoint":false,"syncedMillis":1767268860000,
-           "synced":"2026-01-01T12:01:00.000Z","childrenSyncedMillis":null,
-           "childrenSynced":null,"changeIndex":1007,"xattrs":[],"stateIndex":1042,"node":"m1",
-           "epoch":1,"ageMillis":0}
-          """;
+      {"path":"/data/a.csv","type":"file","id":17,"size":1024,"childCount":null,
+       "owner":"alice","group":"staff","mode":"0644","modifiedMillis":1767268800000,
+       "modified":"2026-01-01T12:00:00.000Z","changedMillis":1767268860000,
+       "changed":"2026-01-01T12:01:00.000Z","createdMillis":1767268860000,
+       "created":"2026-01-01T12:01:00.000Z","incomplete":false,
+       "storeUri":"s3://bucket/a.csv","mountPoint":false,"syncedMillis":1767268860000,
+       "synced":"2026-01-01T12:01:00.000Z","childrenSyncedMillis":null,
+       "childrenSynced":null,"changeIndex":1007,"xattrs":[],"stateIndex":1042,"node":"m1",
+       "epoch":1,"ageMillis":0}
+      """;
 
   private FileRoutes() {}
 
@@ -120,18 +120,18 @@ final class FileRoutes {
         .example(
             "path=/data&limit=1",
             """
-                {"path":"/data/a.csv","type":"file","id":17,"size":1024,"childCount":null,
-                 "owner":"alice","group":"staff","mode":"0644","modifiedMillis":1767268800000,
-                 "modified":"2026-01-01T12:00:00.000Z","changedMillis":1767268860000,
-                 "changed":"2026-01-01T12:01:00.000Z","createdMillis":1767268860000,
-                 "created":"2026-01-01T12:01:00.000Z","incomplete":false,"mountPoint":false,
-                 "syncedMillis":null,"synced":null,"childrenSyncedMillis":null,
-                 "childrenSynced":null,"changeIndex":1007,"xattrs":[]}
-                """,
+            {"path":"/data/a.csv","type":"file","id":17,"size":1024,"childCount":null,
+             "owner":"alice","group":"staff","mode":"0644","modifiedMillis":1767268800000,
+             "modified":"2026-01-01T12:00:00.000Z","changedMillis":1767268860000,
+             "changed":"2026-01-01T12:01:00.000Z","createdMillis":1767268860000,
+             "created":"2026-01-01T12:01:00.000Z","incomplete":false,"mountPoint":false,
+             "syncedMillis":null,"synced":null,"childrenSyncedMillis":null,
+             "childrenSynced":null,"changeIndex":1007,"xattrs":[]}
+            """,
             """
-                {"end":true,"entries":1,"truncated":true,"resumed":false,"stateIndex":1042,
-                 "node":"m1","epoch":1,"ageMillis":0}
-                """);
+            {"end":true,"entries":1,"truncated":true,"resumed":false,"stateIndex":1042,
+             "node":"m1","epoch":1,"ageMillis":0}
+            """);
   }
 
   private static Route count(ApiCalls calls) {
@@ -161,8 +161,8 @@ final class FileRoutes {
         .example(
             "path=/data",
             """
-                {"path":"/data","directories":3,"files":120,"bytes":5242880,"stateIndex":1042,
-                 "node":"m1","epoch":1,"ageMillis":0}
-                """);
+            {"path":"/data","directories":3,"files":120,"bytes":5242880,"stateIndex":1042,
+             "node":"m1","epoch":1,"ageMillis":0}
+            """);
   }
 }

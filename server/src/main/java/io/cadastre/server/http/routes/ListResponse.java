@@ -82,12 +82,11 @@ final class ListResponse implements RunningCalls.Cancellable {
   }
 
   void start() {
-    http.onLeave(
-        () -> {
-          if (!http.isOpen()) {
-            release(parked.getAndSet(null));
-          }
-        });
+    http.onLeave(() -> {
+      if (!http.isOpen()) {
+        release(parked.getAndSet(null));
+      }
+    });
     running.begin();
     open(request);
   }
@@ -117,15 +116,14 @@ final class ListResponse implements RunningCalls.Cancellable {
   private void open(ListRequest wanted) {
     opening = calls.list(wanted, caller);
     stopIfCancelled();
-    opening.whenComplete(
-        (listing, failure) -> {
-          if (failure != null) {
-            fail(failure);
-            return;
-          }
-          parked.set(listing);
-          schedule(true);
-        });
+    opening.whenComplete((listing, failure) -> {
+      if (failure != null) {
+        fail(failure);
+        return;
+      }
+      parked.set(listing);
+      schedule(true);
+    });
   }
 
   private void schedule(boolean newView) {
@@ -220,14 +218,13 @@ final class ListResponse implements RunningCalls.Cancellable {
     parked.set(listing);
     stopIfCancelled();
     out.flush()
-        .whenComplete(
-            (unused, failure) -> {
-              if (failure == null) {
-                schedule(false);
-              } else {
-                disconnected();
-              }
-            });
+        .whenComplete((unused, failure) -> {
+          if (failure == null) {
+            schedule(false);
+          } else {
+            disconnected();
+          }
+        });
   }
 
   private Json lastLine(Listing listing) {
@@ -266,12 +263,11 @@ final class ListResponse implements RunningCalls.Cancellable {
   /** Like {@link #fail}, it may be called on an event loop. */
   private void disconnected() {
     api.workers()
-        .background(
-            () -> {
-              finish("LEFT");
-              out.close();
-              http.abort();
-            });
+        .background(() -> {
+          finish("LEFT");
+          out.close();
+          http.abort();
+        });
   }
 
   private void fail(Throwable failure) {

@@ -41,10 +41,10 @@ final class MountRoutes {
         .example(
             "",
             """
-                {"mounts":[{"path":"/data","storeUri":"s3://bucket/","storeType":"s3",
-                 "storeKind":"object-store","writable":true,
-                 "shared":false,"options":{},"mountId":2}]}
-                """);
+            {"mounts":[{"path":"/data","storeUri":"s3://bucket/","storeType":"s3",
+             "storeKind":"object-store","writable":true,
+             "shared":false,"options":{},"mountId":2}]}
+            """);
   }
 
   private static Route mount(ApiCalls calls) {
@@ -85,11 +85,11 @@ final class MountRoutes {
         .returns(MountSchemas.MOUNTED)
         .example(
             """
-                {"path":"/files","storeUri":"file:///srv/data"}
-                """,
+            {"path":"/files","storeUri":"file:///srv/data"}
+            """,
             """
-                {"path":"/files","storeUri":"file:///srv/data","repeated":false,"stateIndex":1043}
-                """);
+            {"path":"/files","storeUri":"file:///srv/data","repeated":false,"stateIndex":1043}
+            """);
   }
 
   private static Route updateMount(ApiCalls calls) {
@@ -114,11 +114,11 @@ final class MountRoutes {
         .returns(MountSchemas.UPDATED)
         .example(
             """
-                {"path":"/files","writable":true}
-                """,
+            {"path":"/files","writable":true}
+            """,
             """
-                {"path":"/files","changed":true,"repeated":false,"stateIndex":1043}
-                """);
+            {"path":"/files","changed":true,"repeated":false,"stateIndex":1043}
+            """);
   }
 
   private static Route unmount(ApiCalls calls) {
@@ -131,11 +131,11 @@ final class MountRoutes {
         .returns(MountSchemas.UNMOUNTED)
         .example(
             """
-                {"path":"/files"}
-                """,
+            {"path":"/files"}
+            """,
             """
-                {"path":"/files","unmounted":true,"repeated":false,"stateIndex":1043}
-                """);
+            {"path":"/files","unmounted":true,"repeated":false,"stateIndex":1043}
+            """);
   }
 
   private static Route checkMount(ApiCalls calls) {
@@ -170,13 +170,13 @@ final class MountRoutes {
         .returns(MountSchemas.CHECKED, MountSchemas.ACCESS_POLICY)
         .example(
             """
-                {"path":"/files"}
-                """,
+            {"path":"/files"}
+            """,
             """
-                {"storeUri":"file:///srv/data","passed":true,"checks":[
-                 {"name":"root","status":"OK","detail":"file:///srv/data is a directory","master":"m1"}],
-                 "masters":[{"name":"m1","status":"OK"}]}
-                """);
+            {"storeUri":"file:///srv/data","passed":true,"checks":[
+             {"name":"root","status":"OK","detail":"file:///srv/data is a directory","master":"m1"}],
+             "masters":[{"name":"m1","status":"OK"}]}
+            """);
   }
 
   private static Route policies(ApiCalls calls) {
@@ -195,9 +195,9 @@ final class MountRoutes {
         .example(
             "path=/data",
             """
-                {"policies":[{"path":"/data",
-                 "properties":{"cadastre.user.file.metadata.sync.interval":"5m"}}]}
-                """);
+            {"policies":[{"path":"/data",
+             "properties":{"cadastre.user.file.metadata.sync.interval":"5m"}}]}
+            """);
   }
 
   private static Route setPolicy(ApiCalls calls) {
@@ -215,11 +215,11 @@ final class MountRoutes {
         .returns(MountSchemas.UPDATED)
         .example(
             """
-                {"path":"/data","properties":{"cadastre.user.file.metadata.sync.interval":"5m"}}
-                """,
+            {"path":"/data","properties":{"cadastre.user.file.metadata.sync.interval":"5m"}}
+            """,
             """
-                {"path":"/data","changed":true,"repeated":false,"stateIndex":1043}
-                """);
+            {"path":"/data","changed":true,"repeated":false,"stateIndex":1043}
+            """);
   }
 
   private static Route unsetPolicy(ApiCalls calls) {
@@ -234,10 +234,10 @@ final class MountRoutes {
         .returns(MountSchemas.UPDATED)
         .example(
             """
-                {"path":"/data"}
-                """,
+            {"path":"/data"}
+            """,
             """
-                {"path":"/data","changed":true,"repeated":false,"stateIndex":1043}
-                """);
+            {"path":"/data","changed":true,"repeated":false,"stateIndex":1043}
+            """);
   }
 }

@@ -65,13 +65,13 @@ final class SyncRoutes {
         .example(
             "path=/data",
             """
-                {"difference":"ONLY_IN_STORE","path":"/data/d.csv","inNamespace":null,
-                 "inStore":"file","fields":[]}
-                """,
+            {"difference":"ONLY_IN_STORE","path":"/data/d.csv","inNamespace":null,
+             "inStore":"file","fields":[]}
+            """,
             """
-                {"path":"/data","differences":1,"directories":1,"files":2,"failed":0,
-                 "elapsedMillis":31,"failures":[],"end":true}
-                """);
+            {"path":"/data","differences":1,"directories":1,"files":2,"failed":0,
+             "elapsedMillis":31,"failures":[],"end":true}
+            """);
   }
 
   private static Route loads(ApiCalls calls) {
@@ -87,18 +87,18 @@ final class SyncRoutes {
         .example(
             "id=7",
             """
-                {"loads":[{"type":"load","taskId":7,"origin":"task","state":"DONE","path":"/data",
-                 "operation":"load",
-                 "recursive":true,"force":true,"user":"alice",
-                 "askedMillis":1767268800000,"asked":"2026-01-01T12:00:00.000Z",
-                 "endedMillis":1767268801000,"ended":"2026-01-01T12:00:01.000Z",
-                 "queuedDirectories":0,"expectedDirectories":null,"expectedFiles":null,
-                 "percent":null,"remainingMillis":null,"directories":3,"files":120,
-                 "created":2,"updated":0,"replaced":0,"deleted":0,"unchanged":121,"notCompared":0,
-                 "skipped":0,"failed":0,"storeListings":3,"storeLookups":1,"elapsedMillis":1000,
-                 "requests":[],"priceDollars":null,"failures":[]}],"suspects":[],"schedules":[],
-                 "changes":[]}
-                """);
+            {"loads":[{"type":"load","taskId":7,"origin":"task","state":"DONE","path":"/data",
+             "operation":"load",
+             "recursive":true,"force":true,"user":"alice",
+             "askedMillis":1767268800000,"asked":"2026-01-01T12:00:00.000Z",
+             "endedMillis":1767268801000,"ended":"2026-01-01T12:00:01.000Z",
+             "queuedDirectories":0,"expectedDirectories":null,"expectedFiles":null,
+             "percent":null,"remainingMillis":null,"directories":3,"files":120,
+             "created":2,"updated":0,"replaced":0,"deleted":0,"unchanged":121,"notCompared":0,
+             "skipped":0,"failed":0,"storeListings":3,"storeLookups":1,"elapsedMillis":1000,
+             "requests":[],"priceDollars":null,"failures":[]}],"suspects":[],"schedules":[],
+             "changes":[]}
+            """);
   }
 
   private static Route startLoad(ApiCalls calls) {
@@ -116,11 +116,11 @@ final class SyncRoutes {
         .returns(SyncSchemas.LOAD_STARTED)
         .example(
             """
-                {"path":"/data","recursive":true}
-                """,
+            {"path":"/data","recursive":true}
+            """,
             """
-                {"path":"/data","taskId":7,"repeated":false,"stateIndex":1043}
-                """);
+            {"path":"/data","taskId":7,"repeated":false,"stateIndex":1043}
+            """);
   }
 
   private static Route cancelLoad(ApiCalls calls) {
@@ -132,10 +132,10 @@ final class SyncRoutes {
         .returns(SyncSchemas.LOAD_CANCELLED)
         .example(
             """
-                {"id":7}
-                """,
+            {"id":7}
+            """,
             """
-                {"taskId":7,"cancelled":true,"repeated":false,"stateIndex":1043}
-                """);
+            {"taskId":7,"cancelled":true,"repeated":false,"stateIndex":1043}
+            """);
   }
 }

@@ -51,23 +51,23 @@ record TopRoutes(ClusterTop top, ApiCalls calls) {
         .example(
             "limit=1",
             """
-                {"masters":[{"name":"m1","windowMillis":11200,"callsPerSecond":2.5,"sampled":false}],
-                 "total":{"callsPerSecond":2.5,"errorsPerSecond":0.0,"refusedPerSecond":0.0,
-                 "secondsPerSecond":0.001,"meanMicros":400,"maxMicros":950},
-                 "users":[{"user":"etl","callsPerSecond":2.5,"errorsPerSecond":0.0,
-                 "refusedPerSecond":0.0,"secondsPerSecond":0.001,"meanMicros":400,"maxMicros":950,
-                 "lastOperation":"list_mounts","lastAddress":"10.0.0.7:51234"}],
-                 "clients":[{"user":"etl","host":"10.0.0.7","callsPerSecond":2.5,
-                 "errorsPerSecond":0.0,"refusedPerSecond":0.0,"secondsPerSecond":0.001,
-                 "meanMicros":400,"maxMicros":950,"lastOperation":"list_mounts",
-                 "lastAddress":"10.0.0.7:51234"}],
-                 "operations":[{"operation":"list_mounts","callsPerSecond":2.5,
-                 "errorsPerSecond":0.0,"refusedPerSecond":0.0,"secondsPerSecond":0.001,
-                 "meanMicros":400,"maxMicros":950}],"paths":[],
-                 "running":[{"id":"mjx3k2a1@m1","operation":"list","state":"RUNNING","master":"m1",
-                 "user":"etl","address":"10.0.0.7:51234","path":"/data","elapsedMillis":41200,
-                 "entries":1250000}],"runningTotal":1}
-                """);
+            {"masters":[{"name":"m1","windowMillis":11200,"callsPerSecond":2.5,"sampled":false}],
+             "total":{"callsPerSecond":2.5,"errorsPerSecond":0.0,"refusedPerSecond":0.0,
+             "secondsPerSecond":0.001,"meanMicros":400,"maxMicros":950},
+             "users":[{"user":"etl","callsPerSecond":2.5,"errorsPerSecond":0.0,
+             "refusedPerSecond":0.0,"secondsPerSecond":0.001,"meanMicros":400,"maxMicros":950,
+             "lastOperation":"list_mounts","lastAddress":"10.0.0.7:51234"}],
+             "clients":[{"user":"etl","host":"10.0.0.7","callsPerSecond":2.5,
+             "errorsPerSecond":0.0,"refusedPerSecond":0.0,"secondsPerSecond":0.001,
+             "meanMicros":400,"maxMicros":950,"lastOperation":"list_mounts",
+             "lastAddress":"10.0.0.7:51234"}],
+             "operations":[{"operation":"list_mounts","callsPerSecond":2.5,
+             "errorsPerSecond":0.0,"refusedPerSecond":0.0,"secondsPerSecond":0.001,
+             "meanMicros":400,"maxMicros":950}],"paths":[],
+             "running":[{"id":"mjx3k2a1@m1","operation":"list","state":"RUNNING","master":"m1",
+             "user":"etl","address":"10.0.0.7:51234","path":"/data","elapsedMillis":41200,
+             "entries":1250000}],"runningTotal":1}
+            """);
   }
 
   private Route cancelRoute() {
@@ -83,11 +83,11 @@ record TopRoutes(ClusterTop top, ApiCalls calls) {
         .returns(TopSchemas.CANCELLED)
         .example(
             """
-                {"id":"mjx3k2a1@m1"}
-                """,
+            {"id":"mjx3k2a1@m1"}
+            """,
             """
-                {"id":"mjx3k2a1@m1","cancelled":true}
-                """);
+            {"id":"mjx3k2a1@m1","cancelled":true}
+            """);
   }
 
   private void report(ApiExchange exchange) {

@@ -34,9 +34,9 @@ record WhoAmIResource(ApiCalls calls) implements Route.Resource {
         .example(
             "",
             """
-                {"user":"alice","groups":["analysts"],"superuser":false,
-                 "authentication":"token:k3v9x2ma","impersonator":"trino","node":"m1"}
-                """);
+            {"user":"alice","groups":["analysts"],"superuser":false,
+             "authentication":"token:k3v9x2ma","impersonator":"trino","node":"m1"}
+            """);
   }
 
   @Override

@@ -51,14 +51,13 @@ public final class FeedCursor {
   private static FeedCursor start(AppliedView view, NamespacePath watched, ReadFeed request) {
     FeedRow feed =
         FeedRows.covering(view, watched)
-            .orElseThrow(
-                () ->
-                    new MetadataException(
-                        ErrorCode.NOT_FOUND,
-                        "No feed covers "
-                            + watched
-                            + ". A superuser can create one: cadastre fs feed create "
-                            + ShellWords.quote(watched)));
+            .orElseThrow(() ->
+                new MetadataException(
+                    ErrorCode.NOT_FOUND,
+                    "No feed covers "
+                        + watched
+                        + ". A superuser can create one: cadastre fs feed create "
+                        + ShellWords.quote(watched)));
     FeedCursor cursor =
         new FeedCursor(
             watched,

@@ -91,15 +91,14 @@ public final class FeedWaiters {
    */
   public CompletableFuture<Void> await(FeedCursor cursor, long invalidation, long timeoutNanos) {
     Waiter waiter = new Waiter(cursor, invalidation);
-    timer.execute(
-        () -> {
-          waiters.add(waiter);
-          var unused = timer.schedule(() -> wake(waiter), timeoutNanos, TimeUnit.NANOSECONDS);
-          scheduleCheck();
-          if (!following) {
-            followLeader();
-          }
-        });
+    timer.execute(() -> {
+      waiters.add(waiter);
+      var unused = timer.schedule(() -> wake(waiter), timeoutNanos, TimeUnit.NANOSECONDS);
+      scheduleCheck();
+      if (!following) {
+        followLeader();
+      }
+    });
     return waiter.woken;
   }
 
@@ -110,9 +109,8 @@ public final class FeedWaiters {
       var unused =
           replica
               .catchUp()
-              .handle(
-                  (done, failure) ->
-                      timer.schedule(this::followLeader, CATCH_UP_MILLIS, TimeUnit.MILLISECONDS));
+              .handle((done, failure) ->
+                  timer.schedule(this::followLeader, CATCH_UP_MILLIS, TimeUnit.MILLISECONDS));
     }
   }
 

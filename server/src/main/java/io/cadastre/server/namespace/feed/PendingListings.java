@@ -52,13 +52,12 @@ final class PendingListings {
 
   List<FeedToken.Listing> toProto() {
     return ranges.stream()
-        .map(
-            range ->
-                FeedToken.Listing.newBuilder()
-                    .setRoot(range.root().relativeTo(watched))
-                    .setAfter(range.after().relativeTo(watched))
-                    .setObsolete(range.obsolete())
-                    .build())
+        .map(range ->
+            FeedToken.Listing.newBuilder()
+                .setRoot(range.root().relativeTo(watched))
+                .setAfter(range.after().relativeTo(watched))
+                .setObsolete(range.obsolete())
+                .build())
         .toList();
   }
 
@@ -88,9 +87,8 @@ final class PendingListings {
 
   /** Marks the listings at and below a path as obsolete. */
   void vacate(NamespacePath path) {
-    ranges.replaceAll(
-        range ->
-            path.isPrefixOf(range.root()) ? new Range(range.root(), range.after(), true) : range);
+    ranges.replaceAll(range ->
+        path.isPrefixOf(range.root()) ? new Range(range.root(), range.after(), true) : range);
   }
 
   void removeObsolete() {

@@ -79,12 +79,11 @@ public final class ListService {
       Function<Permit, Optional<Listing>> opener) {
     CompletableFuture<Permit> slot = views.admit(caller.share(), deadlineNanos);
     return (slot.isDone() ? slot.thenApply(opener) : slot.thenApplyAsync(opener, afterWait))
-        .whenComplete(
-            (listing, failure) -> {
-              if (failure != null || listing.isEmpty()) {
-                slot.thenAccept(Permit::close);
-              }
-            });
+        .whenComplete((listing, failure) -> {
+          if (failure != null || listing.isEmpty()) {
+            slot.thenAccept(Permit::close);
+          }
+        });
   }
 
   /**
@@ -162,20 +161,19 @@ public final class ListService {
       }
       boolean newerView = resumed && earlier.isEmpty();
       ListViews.Lease held = lease;
-      return held.read(
-          () -> {
-            Resolution resolution = resolver.resolve(held.view(), path, caller);
-            return open(
-                request,
-                caller,
-                path,
-                resolution,
-                token.toBuilder().setSyncedEntries(listed.syncedEntries(partial)).build(),
-                listed.pattern(),
-                held,
-                newerView,
-                served);
-          });
+      return held.read(() -> {
+        Resolution resolution = resolver.resolve(held.view(), path, caller);
+        return open(
+            request,
+            caller,
+            path,
+            resolution,
+            token.toBuilder().setSyncedEntries(listed.syncedEntries(partial)).build(),
+            listed.pattern(),
+            held,
+            newerView,
+            served);
+      });
     } catch (RuntimeException e) {
       if (lease != null) {
         views.release(lease, true);

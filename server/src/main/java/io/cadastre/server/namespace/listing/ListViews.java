@@ -260,10 +260,9 @@ public final class ListViews implements AutoCloseable {
     List<Lease> stalled =
         leases.values().stream()
             .filter(lease -> lease.inUse && !lease.revoked)
-            .filter(
-                lease ->
-                    now - lease.usedNanos
-                        >= (slots.held(lease.slot.user()) > fair ? STALL_NANOS : idleNanos))
+            .filter(lease ->
+                now - lease.usedNanos
+                    >= (slots.held(lease.slot.user()) > fair ? STALL_NANOS : idleNanos))
             .toList();
     ofGreediestUser(stalled).ifPresent(lease -> lease.revoked = true);
   }

@@ -37,13 +37,12 @@ public record ReadableTotals(AppliedView view, Caller caller) {
       return Optional.empty();
     }
     return below(inode.getId())
-        .map(
-            totals ->
-                CountResult.newBuilder()
-                    .setFiles(totals.files())
-                    .setDirectories(totals.directories() + 1)
-                    .setBytes(ByteSums.ofUnsigned(totals.bytes()))
-                    .build());
+        .map(totals ->
+            CountResult.newBuilder()
+                .setFiles(totals.files())
+                .setDirectories(totals.directories() + 1)
+                .setBytes(ByteSums.ofUnsigned(totals.bytes()))
+                .build());
   }
 
   public boolean mayList(InodeBody directory) {

@@ -72,10 +72,9 @@ public final class BeginUploadsOperation implements Operation {
       records.addAll(ParentDirectories.make(context, file, directories).records());
       targets.add(file);
     }
-    targets.forEach(
-        file ->
-            records.addAll(
-                WriteLeases.begin(context.view(), file, context.caller(), NewInode.FILE_MODE)));
+    targets.forEach(file ->
+        records.addAll(
+            WriteLeases.begin(context.view(), file, context.caller(), NewInode.FILE_MODE)));
     boolean mayReplaceUnknown =
         targets.stream()
             .allMatch(file -> CreateFileOperation.mayReplaceUnknown(mount, file, context.caller()));

@@ -49,13 +49,12 @@ public final class CancelChangeOperation implements Operation {
         OpenIntents.stored(context.view()).stream()
             .filter(open -> open.hasProgress() && open.getPathsList().contains(path.toString()))
             .findAny()
-            .orElseThrow(
-                () ->
-                    new MetadataException(
-                        ErrorCode.NOT_FOUND,
-                        "No rename or recursive delete of "
-                            + path
-                            + " is running; `cadastre fs tasks` lists those that are"));
+            .orElseThrow(() ->
+                new MetadataException(
+                    ErrorCode.NOT_FOUND,
+                    "No rename or recursive delete of "
+                        + path
+                        + " is running; `cadastre fs tasks` lists those that are"));
     String user = context.caller().user();
     if (!context.caller().superuser() && !user.equals(intent.getEffect().getAnswer().getUser())) {
       throw new MetadataException(

@@ -109,12 +109,11 @@ public final class CommitObjectOperation implements Operation {
             ? MountRules.writable(mounts, path)
             : MountRules.creatable(mounts, path))
         .filter(stores::isObjectStore)
-        .orElseThrow(
-            () ->
-                MetadataException.invalid(
-                    "overwrite",
-                    "is supported only in object stores; in other stores, write to another name"
-                        + " and rename the file"))
+        .orElseThrow(() ->
+            MetadataException.invalid(
+                "overwrite",
+                "is supported only in object stores; in other stores, write to another name"
+                    + " and rename the file"))
         .mount();
   }
 

@@ -69,10 +69,9 @@ record FileBatch(List<NamespacePath> paths) {
       mounts.add(
           rule.apply(path)
               .filter(stores::supportsBatches)
-              .orElseThrow(
-                  () ->
-                      MetadataException.invalid(
-                          "paths", path + " is not in a bucket; make one call for each file"))
+              .orElseThrow(() ->
+                  MetadataException.invalid(
+                      "paths", path + " is not in a bucket; make one call for each file"))
               .mount());
     }
     if (mounts.size() > 1) {

@@ -230,10 +230,9 @@ public final class MountOperation implements Operation {
         mount.setCoveredRow(UnsafeByteOperations.unsafeWrap(target.row()));
       }
       List<MountOption> all = ownerless ? MountOwnership.withDefault(options) : options;
-      all.forEach(
-          option ->
-              mount.addOptions(
-                  StoreOption.newBuilder().setName(option.name()).setValue(option.value())));
+      all.forEach(option ->
+          mount.addOptions(
+              StoreOption.newBuilder().setName(option.name()).setValue(option.value())));
       records.add(Records.of(mount.build()));
       // Mount ids come from the same sequence as inode ids.
       records.add(

@@ -38,13 +38,10 @@ public final class RemoveFeedOperation implements Operation {
     Permissions.checkSuperuser(context.caller(), "remove a feed");
     PutFeed feed =
         CreateFeedOperation.existing(context.view(), path)
-            .orElseThrow(
-                () ->
-                    new MetadataException(
-                        ErrorCode.NOT_FOUND,
-                        "There is no feed of "
-                            + path
-                            + "; `cadastre fs feed list` shows all feeds"));
+            .orElseThrow(() ->
+                new MetadataException(
+                    ErrorCode.NOT_FOUND,
+                    "There is no feed of " + path + "; `cadastre fs feed list` shows all feeds"));
     return new Plan.Commit(
         List.of(FeedRows.drop(feed.getId())), Done.newBuilder().setChanged(true).build());
   }

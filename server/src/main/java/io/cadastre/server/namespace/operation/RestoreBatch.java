@@ -187,9 +187,8 @@ final class RestoreBatch {
             parent.id(), path.name(), body.getId(), reloaded.with(finding.entry().get())));
     finding
         .status()
-        .ifPresent(
-            status ->
-                discoveries.add(Discovery.status(parent.id(), path.name(), existing, status)));
+        .ifPresent(status ->
+            discoveries.add(Discovery.status(parent.id(), path.name(), existing, status)));
     if (isDirectory(entry)) {
       parentsByDepth.put(entry.getDepth(), Parent.existing(path, body.getId()));
     }
@@ -295,9 +294,8 @@ final class RestoreBatch {
             .setOwnQueue(restored.getOwnQueue() && source.getClusterId().equals(view.clusterId()));
     restored
         .getOptionsList()
-        .forEach(
-            option ->
-                mount.addOptionsBuilder().setName(option.getName()).setValue(option.getValue()));
+        .forEach(option ->
+            mount.addOptionsBuilder().setName(option.getName()).setValue(option.getValue()));
     if (covered != null) {
       records.add(Records.delete(parent.id(), path.name(), InodeRow.id(covered), 0));
       mount.setCoveredRow(ByteString.copyFrom(covered));

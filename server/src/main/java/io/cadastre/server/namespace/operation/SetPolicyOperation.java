@@ -128,9 +128,8 @@ public final class SetPolicyOperation implements Operation {
   static PutPolicy row(NamespacePath path, Map<String, String> properties) {
     PutPolicy.Builder row = PutPolicy.newBuilder().setPath(path.toString());
     new TreeMap<>(properties)
-        .forEach(
-            (key, value) ->
-                row.addProperties(StoreOption.newBuilder().setName(key).setValue(value)));
+        .forEach((key, value) ->
+            row.addProperties(StoreOption.newBuilder().setName(key).setValue(value)));
     return row.build();
   }
 }

@@ -133,10 +133,9 @@ final class AttributesChange implements StoreWrite {
     }
     UfsStatus compared =
         found
-            .filter(
-                status ->
-                    wanted.mtimeMillis().isPresent()
-                        || store.raw().isSameContent(status.fingerprint(), set.fingerprint()))
+            .filter(status ->
+                wanted.mtimeMillis().isPresent()
+                    || store.raw().isSameContent(status.fingerprint(), set.fingerprint()))
             .orElse(set);
     return List.of(Discovery.status(parentId, path.name(), known, compared));
   }

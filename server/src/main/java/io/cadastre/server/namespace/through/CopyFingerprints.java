@@ -94,15 +94,13 @@ final class CopyFingerprints {
     try (AppliedView view = store.call().view()) {
       return page.entries().stream()
           .filter(copy -> copy.status().isFile())
-          .anyMatch(
-              copy ->
-                  rows.find(view, copy.path())
-                      .filter(
-                          known ->
-                              !InodeRow.body(known.row())
-                                  .getFingerprint()
-                                  .equals(copy.status().fingerprint()))
-                      .isPresent());
+          .anyMatch(copy ->
+              rows.find(view, copy.path())
+                  .filter(known ->
+                      !InodeRow.body(known.row())
+                          .getFingerprint()
+                          .equals(copy.status().fingerprint()))
+                  .isPresent());
     }
   }
 

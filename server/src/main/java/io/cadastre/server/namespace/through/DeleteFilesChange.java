@@ -41,13 +41,12 @@ record DeleteFilesChange(
             .setMountId(mountId())
             .setRepeatable(true)
             .setKind(IntentKind.DELETE_FILES.name());
-    fingerprints.forEach(
-        (path, fingerprint) ->
-            intent
-                .addPaths(path.toString())
-                .addStorePaths(path.relativeTo(mount.path()))
-                .addBefore(StoreState.of(false, fingerprint))
-                .addAfter(StoreState.ABSENT));
+    fingerprints.forEach((path, fingerprint) ->
+        intent
+            .addPaths(path.toString())
+            .addStorePaths(path.relativeTo(mount.path()))
+            .addBefore(StoreState.of(false, fingerprint))
+            .addAfter(StoreState.ABSENT));
     return intent;
   }
 

@@ -252,11 +252,10 @@ final class FencedStore {
   }
 
   private void send(Consumer<StoreDeadline> request) {
-    change(
-        deadline -> {
-          request.accept(deadline);
-          return true;
-        });
+    change(deadline -> {
+      request.accept(deadline);
+      return true;
+    });
   }
 
   private <T> T change(Function<StoreDeadline, T> request) {

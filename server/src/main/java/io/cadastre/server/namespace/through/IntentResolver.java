@@ -53,25 +53,24 @@ public final class IntentResolver {
    * @param early whether the result may be {@link Finding.Repeatable}
    */
   public Finding look(MountPoint mount, OpenIntent intent, StoreCall call, boolean early) {
-    return guarded(
-        () -> {
-          Look look = new Look(new FencedStore(mounted, mount, call), intent, early);
-          try {
-            Finding found = finding(look);
-            if (found instanceof Finding.Done) {
-              // A store's client resends a request whose response was lost, without a lease.
-              return look.repeatable(found, () -> found);
-            }
-            return found instanceof Finding.Half half
-                ? new Finding.Half(() -> complete(mount, look, half))
-                : found;
-          } catch (MetadataException | UfsException e) {
-            if (isForGood(e)) {
-              return look.givenUp(e.getMessage());
-            }
-            throw e;
-          }
-        });
+    return guarded(() -> {
+      Look look = new Look(new FencedStore(mounted, mount, call), intent, early);
+      try {
+        Finding found = finding(look);
+        if (found instanceof Finding.Done) {
+          // A store's client resends a request whose response was lost, without a lease.
+          return look.repeatable(found, () -> found);
+        }
+        return found instanceof Finding.Half half
+            ? new Finding.Half(() -> complete(mount, look, half))
+            : found;
+      } catch (MetadataException | UfsException e) {
+        if (isForGood(e)) {
+          return look.givenUp(e.getMessage());
+        }
+        throw e;
+      }
+    });
   }
 
   /** The steps that continue an inherited change. No I/O. */

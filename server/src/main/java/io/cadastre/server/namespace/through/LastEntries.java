@@ -55,11 +55,10 @@ record LastEntries(FencedStore store, MountPoint mount) {
         }
       }
       contended.retainAll(new HashSet<>(paths.stream().map(UfsPath::parent).toList()));
-      contended.removeIf(
-          parent ->
-              parent.isEmpty()
-                  || !store.raw().impliesDirectory(parent)
-                  || keepsKnownFile(view, parent, leaving));
+      contended.removeIf(parent ->
+          parent.isEmpty()
+              || !store.raw().impliesDirectory(parent)
+              || keepsKnownFile(view, parent, leaving));
     }
     contended.stream().filter(parent -> wouldVanish(parent, leaving)).forEach(store::keepDirectory);
   }

@@ -40,12 +40,8 @@ record MarkersChange(
     OpenIntent.Builder intent =
         OpenIntent.newBuilder().setMountId(mountId()).setKind(IntentKind.MARKERS.name());
     locked.forEach(path -> intent.addPaths(path.toString()));
-    directories.forEach(
-        path ->
-            intent
-                .addStorePaths(path)
-                .addBefore(StoreState.DIRECTORY)
-                .addAfter(StoreState.DIRECTORY));
+    directories.forEach(path ->
+        intent.addStorePaths(path).addBefore(StoreState.DIRECTORY).addAfter(StoreState.DIRECTORY));
     return intent;
   }
 

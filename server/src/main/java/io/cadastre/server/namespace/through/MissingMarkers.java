@@ -52,16 +52,15 @@ record MissingMarkers(Map<Long, String> storePaths) {
   }
 
   void write(FencedStore store) {
-    storePaths.forEach(
-        (id, path) -> {
-          try {
-            store.createDirectory(path, UfsAttributes.NONE);
-            store.markers().set(id, KnownMarkers.State.WRITTEN);
-          } catch (UfsException e) {
-            if (e.kind() != UfsException.Kind.EXISTS) {
-              throw store.failure(FencedStore.error(e));
-            }
-          }
-        });
+    storePaths.forEach((id, path) -> {
+      try {
+        store.createDirectory(path, UfsAttributes.NONE);
+        store.markers().set(id, KnownMarkers.State.WRITTEN);
+      } catch (UfsException e) {
+        if (e.kind() != UfsException.Kind.EXISTS) {
+          throw store.failure(FencedStore.error(e));
+        }
+      }
+    });
   }
 }

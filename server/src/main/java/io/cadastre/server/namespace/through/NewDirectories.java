@@ -120,18 +120,16 @@ final class NewDirectories {
       // The upload that has added a parent has also checked it.
       List<Parent> checked =
           parents.values().stream()
-              .filter(
-                  parent ->
-                      !parent.awaitsUpload()
-                          || !store.markers().is(parent.id(), KnownMarkers.State.NONE))
+              .filter(parent ->
+                  !parent.awaitsUpload()
+                      || !store.markers().is(parent.id(), KnownMarkers.State.NONE))
               .toList();
       Map<String, UfsStatus> found = lookUp(store, checked);
-      topmost.forEach(
-          (name, target) -> {
-            if (found.containsKey(name)) {
-              throw FencedStore.unknownToNamespace(target);
-            }
-          });
+      topmost.forEach((name, target) -> {
+        if (found.containsKey(name)) {
+          throw FencedStore.unknownToNamespace(target);
+        }
+      });
       for (Parent parent : checked) {
         lost.addAll(lostAncestors(store, parent, found.get(inStore(parent.path())), withParents));
       }
@@ -143,11 +141,10 @@ final class NewDirectories {
         .map(record -> record.getCreateInode().getRow().toByteArray())
         .filter(InodeRow::isDirectory)
         .map(InodeRow::id)
-        .forEach(
-            id -> {
-              store.markers().set(id, KnownMarkers.State.NONE);
-              store.call().leadership().created().add(id);
-            });
+        .forEach(id -> {
+          store.markers().set(id, KnownMarkers.State.NONE);
+          store.call().leadership().created().add(id);
+        });
     return lost;
   }
 
@@ -168,10 +165,9 @@ final class NewDirectories {
           statuses(
               store,
               names.stream()
-                  .filter(
-                      name ->
-                          !UfsPath.parent(name).equals(parent)
-                              || listed.get().contains(UfsPath.name(name)))
+                  .filter(name ->
+                      !UfsPath.parent(name).equals(parent)
+                          || listed.get().contains(UfsPath.name(name)))
                   .toList()));
     } else if (names.size() + above.size() <= MAX_SINGLE_LOOKUPS) {
       found.putAll(statuses(store, Stream.concat(names.stream(), above.stream()).toList()));

@@ -73,13 +73,12 @@ final class SubtreeComparison {
   Result compare(FencedStore store, String namespacePath, long deadlineNanos) {
     try {
       return advance(store, deadlineNanos)
-          .orElseThrow(
-              () ->
-                  new MetadataException(
-                          ErrorCode.DEADLINE_EXCEEDED,
-                          "The subtree is too large to compare with its store before the deadline;"
-                              + " use a longer timeout, or delete it in parts")
-                      .with("path", namespacePath));
+          .orElseThrow(() ->
+              new MetadataException(
+                      ErrorCode.DEADLINE_EXCEEDED,
+                      "The subtree is too large to compare with its store before the deadline;"
+                          + " use a longer timeout, or delete it in parts")
+                  .with("path", namespacePath));
     } finally {
       release();
     }

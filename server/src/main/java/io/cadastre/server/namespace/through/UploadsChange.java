@@ -57,11 +57,10 @@ record UploadsChange(
     // A new leader takes these locks. The effect also invalidates the files in existing
     // directories.
     files.stream()
-        .map(
-            file ->
-                file.path()
-                    .ancestor(Math.min(file.existingDepth() + 1, file.path().depth()))
-                    .toString())
+        .map(file ->
+            file.path()
+                .ancestor(Math.min(file.existingDepth() + 1, file.path().depth()))
+                .toString())
         .distinct()
         .forEach(intent::addPaths);
     return intent;

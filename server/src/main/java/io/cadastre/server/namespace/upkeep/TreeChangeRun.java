@@ -192,16 +192,15 @@ final class TreeChangeRun {
     CompletableFuture<String> all = CompletableFuture.completedFuture("");
     for (NamespacePath path : paths) {
       all =
-          all.thenCompose(
-              before ->
-                  parts
-                      .sync()
-                      .beforeRead(
-                          leadership,
-                          caller.share(),
-                          new Query(path, SyncDepth.ALL, KNOWN_AT_LEAST),
-                          until)
-                      .thenApply(checked -> before.isEmpty() ? checked.staleReason() : before));
+          all.thenCompose(before ->
+              parts
+                  .sync()
+                  .beforeRead(
+                      leadership,
+                      caller.share(),
+                      new Query(path, SyncDepth.ALL, KNOWN_AT_LEAST),
+                      until)
+                  .thenApply(checked -> before.isEmpty() ? checked.staleReason() : before));
     }
     return all.thenApply(reason -> withSkipped(top, reason));
   }

@@ -43,11 +43,10 @@ final class EpochProbes implements AutoCloseable {
     }
     try {
       return channel(address)
-          .map(
-              channel ->
-                  AdminServiceGrpc.newBlockingStub(channel)
-                      .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                      .getNodeInfo(NodeInfoRequest.getDefaultInstance()));
+          .map(channel ->
+              AdminServiceGrpc.newBlockingStub(channel)
+                  .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                  .getNodeInfo(NodeInfoRequest.getDefaultInstance()));
     } catch (StatusRuntimeException e) {
       // A new channel connects immediately; this one would back off for up to two minutes.
       disconnect(address);
@@ -59,11 +58,10 @@ final class EpochProbes implements AutoCloseable {
   void announce(HostPort address, HostPort own) {
     try {
       channel(address)
-          .ifPresent(
-              channel ->
-                  EpochServiceGrpc.newBlockingStub(channel)
-                      .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                      .announce(AnnounceRequest.newBuilder().setAddress(own.toString()).build()));
+          .ifPresent(channel ->
+              EpochServiceGrpc.newBlockingStub(channel)
+                  .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                  .announce(AnnounceRequest.newBuilder().setAddress(own.toString()).build()));
     } catch (StatusRuntimeException e) {
       LOG.debug("{} did not accept the announcement", address, e);
     }

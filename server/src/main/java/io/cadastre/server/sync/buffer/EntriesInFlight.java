@@ -59,19 +59,18 @@ public final class EntriesInFlight {
     wrote = true;
     CompletableFuture<Long> applied = journal.append(records);
     CompletableFuture<Long> settled =
-        applied.whenComplete(
-            (index, failure) -> {
-              if (failure == null) {
-                whenApplied.run();
-              } else {
-                directories.forEach(unsettled::add);
-              }
-              // An append of unclear fate keeps its locks: they go with the term.
-              if (failure == null
-                  || MetadataExceptions.unwrap(failure).code() != ErrorCode.OUTCOME_UNKNOWN) {
-                held.forEach(LockedPaths::close);
-              }
-            });
+        applied.whenComplete((index, failure) -> {
+          if (failure == null) {
+            whenApplied.run();
+          } else {
+            directories.forEach(unsettled::add);
+          }
+          // An append of unclear fate keeps its locks: they go with the term.
+          if (failure == null
+              || MetadataExceptions.unwrap(failure).code() != ErrorCode.OUTCOME_UNKNOWN) {
+            held.forEach(LockedPaths::close);
+          }
+        });
     inFlight.add(settled);
   }
 

@@ -28,10 +28,9 @@ public final class Decider {
       case INCOMPLETE -> status == null ? Optional.empty() : change(entry, ended);
       case ABSENT, EXCLUDED ->
           Optional.ofNullable(entry.body())
-              .map(
-                  body ->
-                      new SyncDecision.Delete(
-                          entry.name(), body.getId(), body.getKind() == InodeKind.DIRECTORY));
+              .map(body ->
+                  new SyncDecision.Delete(
+                      entry.name(), body.getId(), body.getKind() == InodeKind.DIRECTORY));
       case KEPT, SKIPPED -> Optional.empty();
     };
   }

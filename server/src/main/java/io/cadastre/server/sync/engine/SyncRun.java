@@ -168,26 +168,24 @@ public final class SyncRun {
    */
   public long compareSiblings(List<String> names) throws InterruptedException {
     context.retries().stop();
-    runOnPart(
-        () -> {
-          context
-              .directoryId(target.path())
-              .ifPresent(id -> planner.listSiblings(target, id, List.of(KeyRange.around(names))));
-          work(false);
-          // Followers can then serve these directories.
-          context.buffer().flush();
-        });
+    runOnPart(() -> {
+      context
+          .directoryId(target.path())
+          .ifPresent(id -> planner.listSiblings(target, id, List.of(KeyRange.around(names))));
+      work(false);
+      // Followers can then serve these directories.
+      context.buffer().flush();
+    });
     return context.progress().sum(Count.FILES)
         / Math.max(1, context.progress().sum(Count.DIRECTORIES));
   }
 
   /** Compares the keys of one range below the run's path, which is a known directory. */
   public void compareKeys(KeyRange range) throws InterruptedException {
-    runOnPart(
-        () -> {
-          context.directoryId(target.path()).ifPresent(id -> planner.listPart(target, id, range));
-          work(false);
-        });
+    runOnPart(() -> {
+      context.directoryId(target.path()).ifPresent(id -> planner.listPart(target, id, range));
+      work(false);
+    });
   }
 
   /** A change that the run finds must not outdate the rest of the subtree, which it never lists. */
@@ -199,18 +197,17 @@ public final class SyncRun {
   /** Looks up invalid entries below the run's path, with at most this many requests at a time. */
   public void compareEntries(List<NamespacePath> invalid, int concurrency)
       throws InterruptedException {
-    run(
-        () -> {
-          InvalidEntries entries = new InvalidEntries(own.lookups);
-          try {
-            entries.compare(target, invalid, concurrency);
-            // Each removal has its own response, so the failure of another lookup does not put it
-            // in doubt.
-            ledger.finishDeletes(own.writer);
-          } finally {
-            entries.reportFailures();
-          }
-        });
+    run(() -> {
+      InvalidEntries entries = new InvalidEntries(own.lookups);
+      try {
+        entries.compare(target, invalid, concurrency);
+        // Each removal has its own response, so the failure of another lookup does not put it
+        // in doubt.
+        ledger.finishDeletes(own.writer);
+      } finally {
+        entries.reportFailures();
+      }
+    });
   }
 
   /**
@@ -221,11 +218,10 @@ public final class SyncRun {
     try (AppliedView view = context.leadership().view()) {
       if (context
           .directory(view, directory)
-          .filter(
-              found ->
-                  Overrides.ofListing(context.marks().facts().state(view, found.id())).outdated()
-                          > context.run().beginIndex()
-                      && demand.of(view, found).listing())
+          .filter(found ->
+              Overrides.ofListing(context.marks().facts().state(view, found.id())).outdated()
+                      > context.run().beginIndex()
+                  && demand.of(view, found).listing())
           .isPresent()) {
         outdated.add(directory);
       }

@@ -100,9 +100,8 @@ final class AuditFindings implements DifferenceListener {
         .rules()
         .resolve(view, path)
         .filter(Resolution::exists)
-        .map(
-            found ->
-                InodeRow.isDirectory(found.row()) ? -found.id() : InodeRow.changeIndex(found.row()))
+        .map(found ->
+            InodeRow.isDirectory(found.row()) ? -found.id() : InodeRow.changeIndex(found.row()))
         .orElse(0L);
   }
 
@@ -146,9 +145,8 @@ final class AuditFindings implements DifferenceListener {
   private void removeCorrected(AppliedView view) {
     candidates
         .values()
-        .removeIf(
-            found ->
-                !freshness.isAnswered(view, found.path())
-                    || version(view, found.path()) != found.version());
+        .removeIf(found ->
+            !freshness.isAnswered(view, found.path())
+                || version(view, found.path()) != found.version());
   }
 }

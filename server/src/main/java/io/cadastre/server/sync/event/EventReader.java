@@ -216,9 +216,8 @@ final class EventReader implements LeaderTask, AutoCloseable {
 
   private static List<Object> ways(List<MountPoint> mounts) {
     return mounts.stream()
-        .<Object>map(
-            mount ->
-                List.of(mount.mountId(), mount.storeUri(), mount.options(), mount.rootIdentity()))
+        .<Object>map(mount ->
+            List.of(mount.mountId(), mount.storeUri(), mount.options(), mount.rootIdentity()))
         .toList();
   }
 
@@ -311,10 +310,9 @@ final class EventReader implements LeaderTask, AutoCloseable {
 
   private Optional<String> secretsProblem() {
     return mounts.stream()
-        .flatMap(
-            mount ->
-                WebhookSecrets.read(mount.options()).problem().stream()
-                    .map(problem -> mount.path() + ": " + problem.getMessage()))
+        .flatMap(mount ->
+            WebhookSecrets.read(mount.options()).problem().stream()
+                .map(problem -> mount.path() + ": " + problem.getMessage()))
         .findFirst();
   }
 

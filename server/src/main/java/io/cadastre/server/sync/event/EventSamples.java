@@ -102,24 +102,19 @@ public final class EventSamples implements LeaderTask {
       return CompletableFuture.completedFuture(null);
     }
     return CompletableFuture.completedFuture(samples.next())
-        .thenCompose(
-            sample ->
-                sync.samples()
-                    .start(leadership, mount, sample, (int) left)
-                    .thenApply(ended -> advance(sample, ended)))
-        .thenCompose(
-            ended -> {
-              boolean storeFails =
-                  ended.isBlocked() && ended.blockedCode() != ErrorCode.STORE_REFUSED;
-              long spent =
-                  Math.max(
-                      1, Math.max(ended.responses(), ended.sum(Count.LISTINGS, Count.LOOKUPS)));
-              return run(leadership, mount, samples, storeFails ? 0 : left - spent);
-            })
-        .exceptionally(
-            failure -> {
-              LOG.debug("Cannot sample {}: {}", mount.path(), failure.getMessage());
-              return null;
-            });
+        .thenCompose(sample ->
+            sync.samples()
+                .start(leadership, mount, sample, (int) left)
+                .thenApply(ended -> advance(sample, ended)))
+        .thenCompose(ended -> {
+          boolean storeFails = ended.isBlocked() && ended.blockedCode() != ErrorCode.STORE_REFUSED;
+          long spent =
+              Math.max(1, Math.max(ended.responses(), ended.sum(Count.LISTINGS, Count.LOOKUPS)));
+          return run(leadership, mount, samples, storeFails ? 0 : left - spent);
+        })
+        .exceptionally(failure -> {
+          LOG.debug("Cannot sample {}: {}", mount.path(), failure.getMessage());
+          return null;
+        });
   }
 }

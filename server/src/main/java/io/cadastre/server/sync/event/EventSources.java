@@ -129,30 +129,26 @@ public final class EventSources implements LeaderTask {
     // An existing reader continues, unless its mounts have changed.
     readings
         .entrySet()
-        .removeIf(
-            old -> {
-              boolean stays =
-                  old.getValue().reader().isOf(wanted.getOrDefault(old.getKey(), List.of()));
-              if (!stays) {
-                old.getValue().end();
-              }
-              return !stays;
-            });
-    opened.forEach(
-        (name, events) -> {
-          if (readings.containsKey(name)) {
-            events.close();
-          } else {
-            readings.put(name, read(leadership, events, wanted.get(name)));
+        .removeIf(old -> {
+          boolean stays =
+              old.getValue().reader().isOf(wanted.getOrDefault(old.getKey(), List.of()));
+          if (!stays) {
+            old.getValue().end();
           }
+          return !stays;
         });
+    opened.forEach((name, events) -> {
+      if (readings.containsKey(name)) {
+        events.close();
+      } else {
+        readings.put(name, read(leadership, events, wanted.get(name)));
+      }
+    });
     List<PutEventSource> unread = new ArrayList<>();
-    excess.forEach(
-        (name, named) ->
-            unread.add(unread(name, named, EventSourceLimit.explained(stores.maxEventSources()))));
-    unopened.forEach(
-        (mount, problem) ->
-            unread.add(unread("of mount " + mount.mountId(), List.of(mount), problem)));
+    excess.forEach((name, named) ->
+        unread.add(unread(name, named, EventSourceLimit.explained(stores.maxEventSources()))));
+    unopened.forEach((mount, problem) ->
+        unread.add(unread("of mount " + mount.mountId(), List.of(mount), problem)));
     record(leadership, wanted.keySet(), unread, unopened.keySet());
     return unopened.isEmpty();
   }

@@ -214,11 +214,10 @@ final class InvalidatedMount {
           started
               .run()
               .done()
-              .whenComplete(
-                  (progress, failure) -> {
-                    ended.add(started);
-                    runEnded.run();
-                  });
+              .whenComplete((progress, failure) -> {
+                ended.add(started);
+                runEnded.run();
+              });
     } catch (MetadataException e) {
       failed(mount, e.getMessage());
     }

@@ -156,12 +156,11 @@ public final class InvalidatedPaths implements LeaderTask {
           next.put(mount.mountId(), new Compared(mount, concurrency.applyAsInt(mount) / 2, state));
         }
       }
-      all.forEach(
-          (id, old) -> {
-            if (!next.containsKey(id)) {
-              old.state().cancel();
-            }
-          });
+      all.forEach((id, old) -> {
+        if (!next.containsKey(id)) {
+          old.state().cancel();
+        }
+      });
       all = next;
       known = table;
       return true;

@@ -84,11 +84,10 @@ final class MountedPlaces {
         everything.stream().map(root -> new StorePlace(root.getRealm(), root.getPath())).toList();
     covered =
         view.mounts().all().stream()
-            .filter(
-                mount ->
-                    !named.contains(mount.mountId())
-                        && !mount.inactive()
-                        && roots.containsKey(mount.path()))
+            .filter(mount ->
+                !named.contains(mount.mountId())
+                    && !mount.inactive()
+                    && roots.containsKey(mount.path()))
             .filter(
                 mount -> reported.stream().anyMatch(root -> holds(root, roots.get(mount.path()))))
             .filter(mount -> EventSourceLimit.sourceOf(stores, mount).isEmpty())
@@ -126,13 +125,12 @@ final class MountedPlaces {
     StorePlace renamed =
         new StorePlace(realms.getOrDefault(place.realm(), place.realm()), place.path());
     List<NamespacePath> paths = new ArrayList<>();
-    roots.forEach(
-        (mountPoint, root) -> {
-          if (holds(root, place) || holds(root, renamed)) {
-            pathOn(view, mountPoint, place.path().substring(root.path().length()))
-                .ifPresent(paths::add);
-          }
-        });
+    roots.forEach((mountPoint, root) -> {
+      if (holds(root, place) || holds(root, renamed)) {
+        pathOn(view, mountPoint, place.path().substring(root.path().length()))
+            .ifPresent(paths::add);
+      }
+    });
     return paths;
   }
 
@@ -172,13 +170,12 @@ final class MountedPlaces {
       }
     }
     for (StorePlace place : removed) {
-      roots.forEach(
-          (mountPoint, root) -> {
-            if (place.intersects(root)) {
-              vanishing(view, mountPoint, place, changed)
-                  .forEach(above -> changes.add(InvalidationWriter.changed(above, false)));
-            }
-          });
+      roots.forEach((mountPoint, root) -> {
+        if (place.intersects(root)) {
+          vanishing(view, mountPoint, place, changed)
+              .forEach(above -> changes.add(InvalidationWriter.changed(above, false)));
+        }
+      });
     }
     return changes;
   }

@@ -53,10 +53,9 @@ final class RefusedNotifications {
 
   /** Thread-safe. */
   void add(String reason, String notification, long nowMillis) {
-    refusals.updateAndGet(
-        known ->
-            new Refusals(
-                reason, isRecent(known, nowMillis) ? known.firstMillis() : nowMillis, nowMillis));
+    refusals.updateAndGet(known ->
+        new Refusals(
+            reason, isRecent(known, nowMillis) ? known.firstMillis() : nowMillis, nowMillis));
     unchecked.set(notification);
   }
 
@@ -91,16 +90,15 @@ final class RefusedNotifications {
           .map(path -> inKnownDirectory(freshness, view, path))
           .filter(path -> freshness.isAnswered(view, path))
           .findFirst()
-          .ifPresent(
-              path -> {
-                var unused =
-                    sync.samples()
-                        .start(
-                            leadership,
-                            view.mounts().resolve(path).orElseThrow().mount(),
-                            new Sample(path, SyncDepth.SELF),
-                            1);
-              });
+          .ifPresent(path -> {
+            var unused =
+                sync.samples()
+                    .start(
+                        leadership,
+                        view.mounts().resolve(path).orElseThrow().mount(),
+                        new Sample(path, SyncDepth.SELF),
+                        1);
+          });
     } catch (MetadataException e) {
       LOG.debug("Cannot check a refused notification: {}", e.getMessage());
     }

@@ -91,16 +91,15 @@ final class SamplePicker {
     List.copyOf(all).stream()
         .filter(sample -> !sample.window().equals(Window.WHOLE))
         .distinct()
-        .forEach(
-            large ->
-                all.add(
-                    new Sample(
-                        large.path(),
-                        SyncDepth.CHILDREN,
-                        new Window(
-                            positions.apply(large.path()),
-                            "",
-                            (long) PAGE_ENTRIES * Math.max(1, requests / 2)))));
+        .forEach(large ->
+            all.add(
+                new Sample(
+                    large.path(),
+                    SyncDepth.CHILDREN,
+                    new Window(
+                        positions.apply(large.path()),
+                        "",
+                        (long) PAGE_ENTRIES * Math.max(1, requests / 2)))));
     return List.copyOf(all);
   }
 
@@ -235,10 +234,9 @@ final class SamplePicker {
         break;
       }
     }
-    return listing.or(
-        () ->
-            Optional.of(new Sample(path, SyncDepth.SELF))
-                .filter(unused -> isOnMount(path) && freshness.isAnswered(view, path)));
+    return listing.or(() ->
+        Optional.of(new Sample(path, SyncDepth.SELF))
+            .filter(unused -> isOnMount(path) && freshness.isAnswered(view, path)));
   }
 
   private Optional<Sample> listing(Resolution directory, int pages) {

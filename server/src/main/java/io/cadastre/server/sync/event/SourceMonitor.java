@@ -75,10 +75,8 @@ final class SourceMonitor {
           .resolve(path)
           .map(found -> found.mount().mountId())
           .filter(EventRows.mountIds(row)::contains)
-          .ifPresent(
-              id ->
-                  unreported.add(
-                      id, new Change(path, row.getSuspectIndex(), row.getSuspectMillis())));
+          .ifPresent(id ->
+              unreported.add(id, new Change(path, row.getSuspectIndex(), row.getSuspectMillis())));
     }
   }
 
@@ -157,11 +155,10 @@ final class SourceMonitor {
         .flatMap(mount -> unreported.of(mount.mountId()).stream())
         .filter(change -> change.millis() > afterMillis && change.minMtimeMillis() == 0)
         .max(Comparator.comparingLong(Change::stateIndex))
-        .ifPresent(
-            change ->
-                row.setSuspectPath(change.path().toString())
-                    .setSuspectIndex(change.stateIndex())
-                    .setSuspectMillis(change.millis()));
+        .ifPresent(change ->
+            row.setSuspectPath(change.path().toString())
+                .setSuspectIndex(change.stateIndex())
+                .setSuspectMillis(change.millis()));
   }
 
   /** Records evidence from this time that the source loses changes. */
@@ -196,12 +193,11 @@ final class SourceMonitor {
     List<Change> sinceListing =
         open.stream()
             .filter(change -> change.millis() <= overdueMillis && needsEvent(view, change))
-            .map(
-                change ->
-                    new Change(
-                        change.path(),
-                        Math.max(change.listedIndex(), view.changesFrom() - 1),
-                        change.millis()))
+            .map(change ->
+                new Change(
+                    change.path(),
+                    Math.max(change.listedIndex(), view.changesFrom() - 1),
+                    change.millis()))
             .toList();
     List<Change> missed = List.copyOf(withoutEvents(view, mount, sinceListing, batch, false));
     missed.stream()
@@ -246,9 +242,8 @@ final class SourceMonitor {
     // Without its part of the log, a change proves nothing.
     found.stream()
         .filter(change -> isInLog(view, change))
-        .forEach(
-            change ->
-                open.put(root.resolve(change.path().relativeTo(mount.path())).path(), change));
+        .forEach(change ->
+            open.put(root.resolve(change.path().relativeTo(mount.path())).path(), change));
     long from =
         open.values().stream().mapToLong(Change::stateIndex).min().orElse(view.stateIndex());
     try (RowCursor rows = view.scan(Family.CHANGES, KeyLayout.change(from + 1, 0), null)) {

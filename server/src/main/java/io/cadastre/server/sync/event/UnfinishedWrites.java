@@ -97,14 +97,11 @@ final class UnfinishedWrites {
     if (Math.abs(nowMillis - scannedMillis) >= SCAN_MILLIS) {
       scannedMillis = nowMillis;
       List.copyOf(writes.keySet())
-          .forEach(
-              place ->
-                  writes.compute(
-                      place,
-                      (key, write) ->
-                          write.dueMillis() > nowMillis
-                              ? write
-                              : next(view, place, write, nowMillis)));
+          .forEach(place ->
+              writes.compute(
+                  place,
+                  (key, write) ->
+                      write.dueMillis() > nowMillis ? write : next(view, place, write, nowMillis)));
       oldestIndex = writes.values().stream().mapToLong(Write::index).min().orElse(0);
     }
     row.setUnfinishedIndex(oldestIndex);

@@ -96,13 +96,12 @@ public final class Webhooks {
     try {
       return counted(source.memory(), body, reader::push)
           .orTimeout(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
-          .exceptionally(
-              failure -> {
-                throw failure instanceof TimeoutException
-                    ? new MetadataException(
-                        ErrorCode.BUSY, "The changes were not journaled in time; send them again")
-                    : MetadataExceptions.unwrap(failure);
-              });
+          .exceptionally(failure -> {
+            throw failure instanceof TimeoutException
+                ? new MetadataException(
+                    ErrorCode.BUSY, "The changes were not journaled in time; send them again")
+                : MetadataExceptions.unwrap(failure);
+          });
     } catch (MetadataException e) {
       reader.refused(
           e.code() == ErrorCode.INVALID_ARGUMENT

@@ -109,12 +109,11 @@ public record Backlog(SyncRules rules, Marks marks, KeyHistory keys, CreatedDire
   public boolean isComplete(AppliedView view, MountPoint mount, NamespacePath path) {
     return rules
         .directory(view, path)
-        .filter(
-            found ->
-                marks.wasLoaded(view, found, mount.path(), SyncDepth.ALL)
-                    || (!path.equals(mount.path())
-                        && created.contains(found.id())
-                        && isComplete(view, mount, path.parent())))
+        .filter(found ->
+            marks.wasLoaded(view, found, mount.path(), SyncDepth.ALL)
+                || (!path.equals(mount.path())
+                    && created.contains(found.id())
+                    && isComplete(view, mount, path.parent())))
         .isPresent();
   }
 
@@ -126,11 +125,10 @@ public record Backlog(SyncRules rules, Marks marks, KeyHistory keys, CreatedDire
       AppliedView view, MountPoint mount, Finding parent, long handledIndex) {
     return marks
         .changedSubdirectories(view, parent.id(), handledIndex, handledIndex)
-        .or(
-            () ->
-                rules
-                    .directory(view, parent.path())
-                    .flatMap(found -> candidatesAfterMark(view, mount, found, handledIndex)));
+        .or(() ->
+            rules
+                .directory(view, parent.path())
+                .flatMap(found -> candidatesAfterMark(view, mount, found, handledIndex)));
   }
 
   /** The first pass of a term has handled nothing, but the last recursive sync has. */
@@ -152,12 +150,11 @@ public record Backlog(SyncRules rules, Marks marks, KeyHistory keys, CreatedDire
       AppliedView view, MountPoint mount, NamespacePath directory, List<String> names) {
     return mount.options().stream().noneMatch(option -> option.name().startsWith("s3.events."))
         && names.stream()
-            .allMatch(
-                name ->
-                    NameStates.fits(directory, name)
-                        && NamespacePath.isValidComponent(name)
-                        && (keys.wasWritten(directory.child(name))
-                            || (mount.isS3() && WriteLeases.isHeld(view, directory.child(name)))));
+            .allMatch(name ->
+                NameStates.fits(directory, name)
+                    && NamespacePath.isValidComponent(name)
+                    && (keys.wasWritten(directory.child(name))
+                        || (mount.isS3() && WriteLeases.isHeld(view, directory.child(name)))));
   }
 
   /** Whether a subdirectory is worth inspecting. */

@@ -126,11 +126,10 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
   private Verdict checkAll(AppliedView view, List<Query> parts, long now, Set<Query> synced) {
     return Verdict.of(
         parts.stream()
-            .map(
-                part ->
-                    isEnclosed(view, part, synced)
-                        ? Verdict.FRESH
-                        : checkScope(view, part, now, synced))
+            .map(part ->
+                isEnclosed(view, part, synced)
+                    ? Verdict.FRESH
+                    : checkScope(view, part, now, synced))
             .toList());
   }
 
@@ -425,10 +424,9 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
     return atAnyAge(view, path)
         .filter(read -> read.isDirectory() && marks.isListed(view, read.target().id()))
         .filter(read -> InodeRow.childCount(read.target().row()) < KeyLimits.MAX_KEYS)
-        .filter(
-            read ->
-                marks.facts().state(view, read.target().id()).removalIndex()
-                    <= covering(view, read, SyncDepth.CHILDREN).index())
+        .filter(read ->
+            marks.facts().state(view, read.target().id()).removalIndex()
+                <= covering(view, read, SyncDepth.CHILDREN).index())
         .isPresent();
   }
 

@@ -196,17 +196,16 @@ public final class MarkBuffer {
     entries.forEach(mark -> records.add(record(mark.getKey(), mark.getValue())));
     leadership
         .append(records)
-        .whenComplete(
-            (index, failure) -> {
-              if (failure == null) {
-                retain(index, marks);
-                journaled.inc(marks.size());
-              } else if (failure instanceof MetadataException) {
-                LOG.debug("Sync marks were lost: {}", failure.getMessage());
-              }
-              // Keeps the newer mark of a directory that was marked again meanwhile.
-              marks.forEach(underWay::remove);
-            });
+        .whenComplete((index, failure) -> {
+          if (failure == null) {
+            retain(index, marks);
+            journaled.inc(marks.size());
+          } else if (failure instanceof MetadataException) {
+            LOG.debug("Sync marks were lost: {}", failure.getMessage());
+          }
+          // Keeps the newer mark of a directory that was marked again meanwhile.
+          marks.forEach(underWay::remove);
+        });
   }
 
   private void retain(long index, Map<Key, Mark> marks) {

@@ -481,11 +481,10 @@ public final class Marks {
   private boolean isComplete(AppliedView view, Found found, Evidence below) {
     long arrival = failpoints.skips(Failpoints.Point.SYNC_ARRIVAL) ? 0 : below.arrivalIndex();
     return (found.marks.isEmpty() && below.belowIndex() == 0)
-        || found.keep(
-            mark ->
-                mark.completeIndex() >= arrival
-                    && mark.comparedSince(below.belowIndex())
-                    && mark.index() >= view.evidenceFrom());
+        || found.keep(mark ->
+            mark.completeIndex() >= arrival
+                && mark.comparedSince(below.belowIndex())
+                && mark.index() >= view.evidenceFrom());
   }
 
   /**

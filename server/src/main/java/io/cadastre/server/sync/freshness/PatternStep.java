@@ -84,10 +84,9 @@ public record PatternStep(Query whole, NamespacePath directory, int level) {
     return names
         .literal()
         .map(name -> new Query(directory.child(name), SyncDepth.SELF, whole.options()))
-        .orElseGet(
-            () ->
-                new Query(directory, SyncDepth.CHILDREN, whole.options())
-                    .within(Window.of("", names.prefix(), 0)));
+        .orElseGet(() ->
+            new Query(directory, SyncDepth.CHILDREN, whole.options())
+                .within(Window.of("", names.prefix(), 0)));
   }
 
   /**

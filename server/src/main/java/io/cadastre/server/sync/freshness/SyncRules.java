@@ -241,11 +241,10 @@ public final class SyncRules {
   private static Stream<NamespacePath> policiesBelow(
       AppliedView view, NamespacePath path, SyncOptions options) {
     return view.policies().under(path).entrySet().stream()
-        .filter(
-            policy ->
-                !options.hasIntervalMillis()
-                    || (!MountFreshness.isSet(options.getLoadType())
-                        && policy.getValue().containsKey(LOAD_TYPE)))
+        .filter(policy ->
+            !options.hasIntervalMillis()
+                || (!MountFreshness.isSet(options.getLoadType())
+                    && policy.getValue().containsKey(LOAD_TYPE)))
         .map(Map.Entry::getKey)
         .filter(below -> !below.equals(path));
   }

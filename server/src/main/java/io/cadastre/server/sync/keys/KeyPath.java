@@ -38,11 +38,10 @@ public record KeyPath(MountPoint mount, NamespacePath directory, String rest) {
         view.mounts()
             .byId(wanted.getMountId())
             .filter(found -> found.path().toString().equals(wanted.getPath()))
-            .orElseThrow(
-                () ->
-                    new MetadataException(
-                        ErrorCode.NOT_FOUND,
-                        "The mount no longer exists; list the mounts again: " + wanted.getPath()));
+            .orElseThrow(() ->
+                new MetadataException(
+                    ErrorCode.NOT_FOUND,
+                    "The mount no longer exists; list the mounts again: " + wanted.getPath()));
     if (!mount.isS3()) {
       throw new MetadataException(
           ErrorCode.UNSUPPORTED, "Only mounts of S3 buckets have keys: " + mount.path());

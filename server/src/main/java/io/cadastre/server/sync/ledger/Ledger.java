@@ -178,10 +178,8 @@ public final class Ledger implements AutoCloseable {
 
   private void dropKept() {
     if (!kept.isEmpty()) {
-      deletes.drop(
-          delete ->
-              kept.getOrDefault(delete.directoryId(), name -> false)
-                  .test(delete.decision().name()));
+      deletes.drop(delete ->
+          kept.getOrDefault(delete.directoryId(), name -> false).test(delete.decision().name()));
       kept.clear();
     }
   }
@@ -296,11 +294,10 @@ public final class Ledger implements AutoCloseable {
     if (marksKeys) {
       directory
           .keyMark()
-          .ifPresent(
-              mark ->
-                  context
-                      .buffer()
-                      .keys(directory.id, mark.setAppliedIndex(context.stateIndex()).build()));
+          .ifPresent(mark ->
+              context
+                  .buffer()
+                  .keys(directory.id, mark.setAppliedIndex(context.stateIndex()).build()));
     }
     mark(directory.id, PutSyncMark.Depth.CHILDREN, directory.millis, directory.index, 0);
   }
@@ -339,19 +336,17 @@ public final class Ledger implements AutoCloseable {
       context
           .resolve(view, path)
           .filter(known -> known.exists() && target.isOn(view.mounts()))
-          .filter(
-              known ->
-                  target.isRoot() || mayMark(path.parent(), known.parentId(), run.beginIndex()))
-          .ifPresent(
-              known ->
-                  context
-                      .buffer()
-                      .self(
-                          known.parentId(),
-                          path.name(),
-                          known.id(),
-                          run.beginMillis(),
-                          run.beginIndex()));
+          .filter(known ->
+              target.isRoot() || mayMark(path.parent(), known.parentId(), run.beginIndex()))
+          .ifPresent(known ->
+              context
+                  .buffer()
+                  .self(
+                      known.parentId(),
+                      path.name(),
+                      known.id(),
+                      run.beginMillis(),
+                      run.beginIndex()));
     }
   }
 

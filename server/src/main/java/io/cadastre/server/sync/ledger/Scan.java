@@ -111,10 +111,9 @@ public final class Scan {
   /** Whether the scan lists every key that an entry can have, as a file or as a directory. */
   public boolean covers(String key) {
     return covered.stream()
-        .anyMatch(
-            range ->
-                NamespacePath.compareNames(range.startAfter(), key) < 0
-                    && !range.endsBefore(key + (char) ('/' + 1)));
+        .anyMatch(range ->
+            NamespacePath.compareNames(range.startAfter(), key) < 0
+                && !range.endsBefore(key + (char) ('/' + 1)));
   }
 
   public SyncTarget top() {

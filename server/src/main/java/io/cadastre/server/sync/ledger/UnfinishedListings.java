@@ -123,10 +123,9 @@ final class UnfinishedListings {
         context
             .directory(view, top.path())
             .filter(found -> all)
-            .ifPresent(
-                found ->
-                    records.addAll(
-                        EvidenceRule.outdatedSubtree(found.id(), context.run().beginIndex())));
+            .ifPresent(found ->
+                records.addAll(
+                    EvidenceRule.outdatedSubtree(found.id(), context.run().beginIndex())));
       }
       if (!records.isEmpty()) {
         context.leadership().appendBlocking(records).join();

@@ -169,10 +169,9 @@ public final class Planner {
             need.changed().map(names -> keys(known(view, scan.topId(), names))).orElse(null));
       } else {
         known(view, scan.topId(), need.changed().get())
-            .forEach(
-                child ->
-                    subdirectory(view, scan.top().path(), child)
-                        .ifPresent(found -> work.add(found.path())));
+            .forEach(child ->
+                subdirectory(view, scan.top().path(), child)
+                    .ifPresent(found -> work.add(found.path())));
       }
     }
     return need.invalid();

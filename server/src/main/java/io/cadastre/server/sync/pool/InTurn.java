@@ -39,11 +39,8 @@ public final class InTurn<T, R> {
       CompletableFuture<?> ended =
           CompletableFuture.completedFuture(items.get(i))
               .thenCompose(call)
-              .handle(
-                  (value, failure) ->
-                      failure == null
-                          ? result.complete(value)
-                          : result.completeExceptionally(failure));
+              .handle((value, failure) ->
+                  failure == null ? result.complete(value) : result.completeExceptionally(failure));
       if (!ended.isDone()) {
         var unused = ended.thenRun(this::resume);
         return;

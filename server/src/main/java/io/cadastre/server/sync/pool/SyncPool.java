@@ -102,14 +102,13 @@ public final class SyncPool {
 
   private void start(long mountId, Runnable task) {
     try {
-      threads.execute(
-          () -> {
-            try {
-              task.run();
-            } finally {
-              free(mountId);
-            }
-          });
+      threads.execute(() -> {
+        try {
+          task.run();
+        } finally {
+          free(mountId);
+        }
+      });
     } catch (RejectedExecutionException e) {
       release(mountId);
       throw e;

@@ -108,21 +108,20 @@ public final class SharedRuns {
   private void start(Key key, Run run) {
     CompletableFuture.completedFuture(run.callers())
         .thenCompose(run.starter())
-        .whenComplete(
-            (progress, failure) -> {
-              Run following;
-              synchronized (this) {
-                following = running.compute(key, (unused, ended) -> next.remove(key));
-              }
-              // Before the callers continue, because they may take their time.
-              if (following != null) {
-                start(key, following);
-              }
-              if (failure == null) {
-                run.outcome().complete(progress);
-              } else {
-                run.outcome().completeExceptionally(failure);
-              }
-            });
+        .whenComplete((progress, failure) -> {
+          Run following;
+          synchronized (this) {
+            following = running.compute(key, (unused, ended) -> next.remove(key));
+          }
+          // Before the callers continue, because they may take their time.
+          if (following != null) {
+            start(key, following);
+          }
+          if (failure == null) {
+            run.outcome().complete(progress);
+          } else {
+            run.outcome().completeExceptionally(failure);
+          }
+        });
   }
 }

@@ -95,12 +95,11 @@ public final class SyncMemory {
             MemoryBound.UNREPORTED_CHANGES, own -> own.unreported().bytes(),
             MemoryBound.ABSENT_PATHS,
                 own -> own.freshness().absent().size() * MemoryBound.ABSENT_PATHS.itemBytes());
-    sizes.forEach(
-        (bound, size) ->
-            registry.gauge(
-                MetricNames.MEMORY_USED_BYTES,
-                () -> current().map(size::applyAsLong).orElse(0L),
-                bound.label()));
+    sizes.forEach((bound, size) ->
+        registry.gauge(
+            MetricNames.MEMORY_USED_BYTES,
+            () -> current().map(size::applyAsLong).orElse(0L),
+            bound.label()));
   }
 
   /** Empty on a follower. */

@@ -267,9 +267,8 @@ public final class SyncQueue {
             && !progress.isCancelled()
             && view.mounts()
                 .byId(open.mount().mountId())
-                .filter(
-                    now ->
-                        !MountedFileSystems.isSameStore(now, open.mount()) || !stores.isOpen(open))
+                .filter(now ->
+                    !MountedFileSystems.isSameStore(now, open.mount()) || !stores.isOpen(open))
                 .isPresent();
       }
     }
@@ -351,11 +350,10 @@ public final class SyncQueue {
           .resolve(request.path())
           .map(MountResolution::mount)
           .filter(mount -> mount.mountId() == request.mount().mountId())
-          .orElseThrow(
-              () ->
-                  new MetadataException(
-                      ErrorCode.BUSY,
-                      "The mounts changed while the sync was queued: " + request.path()));
+          .orElseThrow(() ->
+              new MetadataException(
+                  ErrorCode.BUSY,
+                  "The mounts changed while the sync was queued: " + request.path()));
     }
   }
 }

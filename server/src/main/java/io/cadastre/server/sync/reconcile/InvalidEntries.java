@@ -97,11 +97,8 @@ public final class InvalidEntries {
           // A mount hides this store's entry of that name.
           context
               .directory(view, path.parent())
-              .ifPresent(
-                  parent ->
-                      paths
-                          .ledger()
-                          .markEntry(path, parent.id(), context.run().beginIndex(), false));
+              .ifPresent(parent ->
+                  paths.ledger().markEntry(path, parent.id(), context.run().beginIndex(), false));
         }
       }
     }
@@ -111,10 +108,9 @@ public final class InvalidEntries {
   private Optional<Entry> ifInvalid(AppliedView view, SyncTarget target, long millis) {
     return paths
         .known(view, target, millis, true)
-        .filter(
-            known ->
-                known.invalid()
-                    || context.marks().isInvalid(view, known.resolution(), target.mount().path()))
+        .filter(known ->
+            known.invalid()
+                || context.marks().isInvalid(view, known.resolution(), target.mount().path()))
         .map(known -> new Entry(target, known));
   }
 

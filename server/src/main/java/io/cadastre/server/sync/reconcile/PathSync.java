@@ -217,20 +217,17 @@ public record PathSync(SyncContext context, Ledger ledger, Decisions writer) {
     return context
         .resolve(view, path)
         .filter(found -> found.parentExists() && target.isOn(view.mounts()))
-        .map(
-            found -> {
-              StaleEntries.Invalidation invalidation =
-                  context.marks().stale(view, found.parentId()).of(path.name());
-              return new Known(
-                  found,
-                  millis,
-                  view.stateIndex(),
-                  trustsEvents && !found.isDirectory()
-                      ? invalidation.file()
-                      : StoreChanged.File.NONE,
-                  invalidation.since() > 0,
-                  WriteLeases.isHeld(view, path));
-            });
+        .map(found -> {
+          StaleEntries.Invalidation invalidation =
+              context.marks().stale(view, found.parentId()).of(path.name());
+          return new Known(
+              found,
+              millis,
+              view.stateIndex(),
+              trustsEvents && !found.isDirectory() ? invalidation.file() : StoreChanged.File.NONE,
+              invalidation.since() > 0,
+              WriteLeases.isHeld(view, path));
+        });
   }
 
   /** Hands any decision to the writer, and returns what marks the entry once that has finished. */

@@ -24,9 +24,8 @@ public final class LoadPositions {
         journaled.stream()
             .collect(Collectors.toConcurrentMap(FlatPosition::getMountId, one -> one));
     // The resumed task has already taken these files out of its counts.
-    earlier.forEach(
-        (mountId, position) ->
-            track(mountId, () -> position.toBuilder().clearFilesToRepeat().build()));
+    earlier.forEach((mountId, position) ->
+        track(mountId, () -> position.toBuilder().clearFilesToRepeat().build()));
   }
 
   /** Where an earlier leader left the listing of this mount. */

@@ -175,11 +175,10 @@ public record SyncContext(
     try (AppliedView view = leadership.view()) {
       return resolve(view, directory.path().child(file.name()))
           .filter(Resolution::exists)
-          .filter(
-              found ->
-                  directory.mount().isBucket()
-                      || ContentVersions.isAnotherFile(found.body(), directory.store(), file)
-                      || EvidenceRule.isEndedByMarker(view, found, root, file))
+          .filter(found ->
+              directory.mount().isBucket()
+                  || ContentVersions.isAnotherFile(found.body(), directory.store(), file)
+                  || EvidenceRule.isEndedByMarker(view, found, root, file))
           .isPresent();
     }
   }
@@ -198,13 +197,12 @@ public record SyncContext(
           && (view.mounts().holdsMountBelow(directory.path())
               || resolve(view, directory.path())
                   .filter(found -> found.exists() && !directory.isRoot())
-                  .filter(
-                      found ->
-                          names
-                                  .in(view, found.path().parent(), found.parentId())
-                                  .entry(found.path().name(), null, found.row())
-                                  .state()
-                              == NameState.KEPT)
+                  .filter(found ->
+                      names
+                              .in(view, found.path().parent(), found.parentId())
+                              .entry(found.path().name(), null, found.row())
+                              .state()
+                          == NameState.KEPT)
                   .isPresent());
     }
   }
@@ -309,16 +307,15 @@ public record SyncContext(
   public boolean skipsForLengthyChange(NamespacePath path) {
     Optional<SteppedIntent> holder =
         leadership().intents().lengthyHolder(LockRequest.forWrite(path));
-    holder.ifPresent(
-        change -> {
-          NamespacePath source = run.overlaps(change);
-          // Only the differences in a rename's destination are certain to be its own.
-          if (change.intent().getPathsList().stream()
-              .skip(1)
-              .noneMatch(destination -> NamespacePath.of(destination).isPrefixOf(path))) {
-            run.skippedSource = source;
-          }
-        });
+    holder.ifPresent(change -> {
+      NamespacePath source = run.overlaps(change);
+      // Only the differences in a rename's destination are certain to be its own.
+      if (change.intent().getPathsList().stream()
+          .skip(1)
+          .noneMatch(destination -> NamespacePath.of(destination).isPrefixOf(path))) {
+        run.skippedSource = source;
+      }
+    });
     if (holder.isPresent() && holder.get().isFrozen()) {
       progress()
           .unreadable(

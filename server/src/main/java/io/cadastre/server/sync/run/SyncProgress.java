@@ -159,10 +159,8 @@ public final class SyncProgress {
   private synchronized void forget(List<SyncFailure> named, Map<ErrorCode, Long> codes) {
     failures.removeAll(named);
     odd.removeAll(named);
-    codes.forEach(
-        (code, count) ->
-            blockingCodes.computeIfPresent(
-                code, (unused, all) -> all > count ? all - count : null));
+    codes.forEach((code, count) ->
+        blockingCodes.computeIfPresent(code, (unused, all) -> all > count ? all - count : null));
   }
 
   public void cover(Coverage coverage) {

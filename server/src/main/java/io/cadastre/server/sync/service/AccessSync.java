@@ -139,11 +139,10 @@ final class AccessSync implements Awaited {
     }
     if (!above.isEmpty()) {
       return compare(above)
-          .thenCompose(
-              reason -> {
-                staleAncestors = reason;
-                return next();
-              });
+          .thenCompose(reason -> {
+            staleAncestors = reason;
+            return next();
+          });
     }
     if (batch.isPresent()) {
       return parts
@@ -229,15 +228,13 @@ final class AccessSync implements Awaited {
                     .queue()
                     .share(leadership, user, key, wait, all -> request(due, all))
                     .whenComplete((progress, failure) -> awaited.remove(key))
-                    .thenApply(
-                        progress -> {
-                          endedResponses.addAndGet(progress.responses());
-                          if (!due.query().window().equals(Window.WHOLE)) {
-                            parts.paid().afterWindow(leadership, read, progress);
-                          }
-                          return Verdict.answer(
-                              staleReason(progress, due.query()), progress.covered());
-                        }));
+                    .thenApply(progress -> {
+                      endedResponses.addAndGet(progress.responses());
+                      if (!due.query().window().equals(Window.WHOLE)) {
+                        parts.paid().afterWindow(leadership, read, progress);
+                      }
+                      return Verdict.answer(staleReason(progress, due.query()), progress.covered());
+                    }));
     boolean isOnlyShown =
         due.query().depth() == SyncDepth.SELF
             && !read.path().equals(query.path())
@@ -272,13 +269,12 @@ final class AccessSync implements Awaited {
                 parts
                     .ancestors()
                     .compare(leadership, user, due, wait)
-                    .thenApply(
-                        ended ->
-                            ended.stream()
-                                .map(progress -> staleReason(progress, query))
-                                .filter(reason -> !reason.isEmpty())
-                                .findFirst()
-                                .orElse(""))
+                    .thenApply(ended ->
+                        ended.stream()
+                            .map(progress -> staleReason(progress, query))
+                            .filter(reason -> !reason.isEmpty())
+                            .findFirst()
+                            .orElse(""))
                     .thenApply(reason -> Verdict.answer(reason, List.of())))
         .thenApply(Verdict::staleReason);
   }

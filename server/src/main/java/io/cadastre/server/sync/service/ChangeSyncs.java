@@ -58,11 +58,10 @@ public record ChangeSyncs(
     }
     return access(path.parent(), SyncDepth.SELF, options)
         .next()
-        .thenCompose(
-            parent ->
-                isFoundAbsent(path.parent(), parent)
-                    ? CompletableFuture.completedFuture(parent.staleReason())
-                    : sync(path, SyncDepth.SELF, options));
+        .thenCompose(parent ->
+            isFoundAbsent(path.parent(), parent)
+                ? CompletableFuture.completedFuture(parent.staleReason())
+                : sync(path, SyncDepth.SELF, options));
   }
 
   /** Syncs the directory that gets a new entry, for a change that looks the entry up itself. */

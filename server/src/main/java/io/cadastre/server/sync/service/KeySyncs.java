@@ -178,13 +178,12 @@ public final class KeySyncs {
       NamespacePath path, Supplier<CompletableFuture<?>> run) {
     return CompletableFuture.completedFuture(run)
         .thenCompose(Supplier::get)
-        .handle(
-            (result, failure) -> {
-              if (failure != null) {
-                LOG.debug("The sync of {} for a page of keys has failed", path, failure);
-              }
-              return failure == null;
-            });
+        .handle((result, failure) -> {
+          if (failure != null) {
+            LOG.debug("The sync of {} for a page of keys has failed", path, failure);
+          }
+          return failure == null;
+        });
   }
 
   /** Counts a page that could not be served; see {@link PaidLoads#pay}. */
@@ -195,9 +194,8 @@ public final class KeySyncs {
           freshness
               .rules()
               .directory(view, path)
-              .filter(
-                  found ->
-                      freshness.marks().wasLoaded(view, found, mountOf(view, path).path(), depth))
+              .filter(found ->
+                  freshness.marks().wasLoaded(view, found, mountOf(view, path).path(), depth))
               .isPresent();
       return paid.pay(path, keys, loaded);
     }

@@ -129,9 +129,8 @@ final class PatternSync implements Awaited {
           .thenCompose(unused -> descend(step));
     }
     return syncFlat(step)
-        .thenCompose(
-            covered ->
-                covered ? DONE : sync(step, step.query()).thenCompose(unused -> descend(step)));
+        .thenCompose(covered ->
+            covered ? DONE : sync(step, step.query()).thenCompose(unused -> descend(step)));
   }
 
   /** What a later pass must sync of a step. */
@@ -143,10 +142,8 @@ final class PatternSync implements Awaited {
         return Optional.empty();
       }
       if (rules.directoriesTo(view, step.directory()).stream()
-          .anyMatch(
-              above ->
-                  freshness.marks().facts().state(view, above.id()).reparentIndex()
-                      > previousIndex)) {
+          .anyMatch(above ->
+              freshness.marks().facts().state(view, above.id()).reparentIndex() > previousIndex)) {
         return Optional.of(query);
       }
       return query.depth() == SyncDepth.SELF || unmarked.contains(step.directory())
@@ -173,16 +170,15 @@ final class PatternSync implements Awaited {
 
   private CompletableFuture<Void> sync(PatternStep step, Query query) {
     return await(new AccessSync(parts, leadership, user, query, deadline(), false))
-        .handle(
-            (verdict, failure) -> {
-              if (failure != null) {
-                skip(query, MetadataExceptions.unwrap(failure));
-                rememberIfUnmarked(step);
-              } else if (!query.window().prefix().isEmpty()) {
-                rememberIfUnmarked(step);
-              }
-              return null;
-            });
+        .handle((verdict, failure) -> {
+          if (failure != null) {
+            skip(query, MetadataExceptions.unwrap(failure));
+            rememberIfUnmarked(step);
+          } else if (!query.window().prefix().isEmpty()) {
+            rememberIfUnmarked(step);
+          }
+          return null;
+        });
   }
 
   private void skip(Query query, MetadataException failure) {
@@ -233,14 +229,13 @@ final class PatternSync implements Awaited {
   private CompletableFuture<Verdict> await(Awaited sync) {
     running.add(sync);
     return DONE.thenCompose(unused -> sync.next())
-        .whenComplete(
-            (verdict, failure) -> {
-              running.remove(sync);
-              ended.accumulateAndGet(sync.keepWaiting(untilNanos), Progress::plus);
-              if (verdict != null) {
-                staleReason.compareAndSet("", verdict.staleReason());
-              }
-            });
+        .whenComplete((verdict, failure) -> {
+          running.remove(sync);
+          ended.accumulateAndGet(sync.keepWaiting(untilNanos), Progress::plus);
+          if (verdict != null) {
+            staleReason.compareAndSet("", verdict.staleReason());
+          }
+        });
   }
 
   /**
@@ -335,16 +330,15 @@ final class PatternSync implements Awaited {
       more = DONE.thenCompose(unused -> action.get());
     } while (more.isDone() && !more.isCompletedExceptionally() && more.join());
     var unused =
-        more.whenComplete(
-            (again, failure) -> {
-              if (failure != null) {
-                done.completeExceptionally(failure);
-              } else if (again) {
-                repeat(action, done);
-              } else {
-                done.complete(null);
-              }
-            });
+        more.whenComplete((again, failure) -> {
+          if (failure != null) {
+            done.completeExceptionally(failure);
+          } else if (again) {
+            repeat(action, done);
+          } else {
+            done.complete(null);
+          }
+        });
   }
 
   /** Syncs the steps in the matching subdirectories of one step, in the order of their names. */
@@ -432,17 +426,16 @@ final class PatternSync implements Awaited {
       List<String> names = chunk.subList(next, planned.end()).stream().map(Match::name).toList();
       RangeSync range = range(flat).ofSiblings(names, planned.maxPages());
       return covers(range)
-          .thenApply(
-              covered -> {
-                if (covered) {
-                  budget(flat).completed(names.size(), range.requests(), range.files());
-                  next = planned.end();
-                } else {
-                  budget(flat).wasted(range.requests());
-                  singlesUntil = planned.end();
-                }
-                return true;
-              });
+          .thenApply(covered -> {
+            if (covered) {
+              budget(flat).completed(names.size(), range.requests(), range.files());
+              next = planned.end();
+            } else {
+              budget(flat).wasted(range.requests());
+              singlesUntil = planned.end();
+            }
+            return true;
+          });
     }
 
     /**
@@ -460,11 +453,10 @@ final class PatternSync implements Awaited {
                       ? DONE
                       : DONE.thenCompose(unused -> visit(one))
                           .whenComplete((unused, failure) -> failed.compareAndSet(null, failure)))
-          .thenCompose(
-              unused ->
-                  failed.get() == null
-                      ? CompletableFuture.completedFuture(true)
-                      : CompletableFuture.failedFuture(failed.get()));
+          .thenCompose(unused ->
+              failed.get() == null
+                  ? CompletableFuture.completedFuture(true)
+                  : CompletableFuture.failedFuture(failed.get()));
     }
   }
 }

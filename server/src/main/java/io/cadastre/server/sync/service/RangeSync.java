@@ -80,11 +80,10 @@ final class RangeSync implements Awaited {
     String staleReason = parts.memory().rules().staleReason(mount);
     return CompletableFuture.completedFuture(request)
         .thenCompose(unused -> parts.waiters().ask(mount, user, () -> submit(request)))
-        .handle(
-            (ended, failure) -> {
-              complete = complete && failure == null && progress.isClean();
-              return Verdict.answer(complete ? staleReason : "", List.of());
-            });
+        .handle((ended, failure) -> {
+          complete = complete && failure == null && progress.isClean();
+          return Verdict.answer(complete ? staleReason : "", List.of());
+        });
   }
 
   private CompletableFuture<SyncProgress> submit(SyncRequest request) {

@@ -65,11 +65,10 @@ record StalePlans(Leadership leadership, Freshness freshness, User user, Query q
       return sync.get();
     }
     return sync.get()
-        .thenCompose(
-            verdict ->
-                verdict.state() == null && differs(before)
-                    ? outdateTable(before).thenApply(unused -> verdict)
-                    : CompletableFuture.completedFuture(verdict));
+        .thenCompose(verdict ->
+            verdict.state() == null && differs(before)
+                ? outdateTable(before).thenApply(unused -> verdict)
+                : CompletableFuture.completedFuture(verdict));
   }
 
   /** Whether a plan has failed at this file, and nothing has compared the file since. */
@@ -116,15 +115,14 @@ record StalePlans(Leadership leadership, Freshness freshness, User user, Query q
     // Until the record is applied, no comparison ends the refusal.
     history.planFailed(query.path(), Long.MAX_VALUE);
     CompletableFuture<Long> applied = leadership.append(EvidenceRule.outdatedSubtree(table, 0));
-    return applied.handle(
-        (index, failure) -> {
-          // Without the record, the read itself is still right. Only the rerun may fail too.
-          history.planFailed(query.path(), failure == null ? index : 0);
-          if (refuses) {
-            throw refusal();
-          }
-          return null;
-        });
+    return applied.handle((index, failure) -> {
+      // Without the record, the read itself is still right. Only the rerun may fail too.
+      history.planFailed(query.path(), failure == null ? index : 0);
+      if (refuses) {
+        throw refusal();
+      }
+      return null;
+    });
   }
 
   private MetadataException refusal() {

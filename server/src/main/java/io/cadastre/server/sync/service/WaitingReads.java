@@ -148,23 +148,21 @@ final class WaitingReads {
     return read.result()
         .handle((verdict, failure) -> true)
         .completeOnTimeout(false, last ? left : periodNanos, TimeUnit.NANOSECONDS)
-        .thenCompose(
-            ended -> {
-              if (ended) {
-                return read.result();
-              }
-              Awaited.Progress progress = read.access().keepWaiting(deadlineNanos);
-              // The count starts again when the run that the read has waited behind ends.
-              boolean advanced =
-                  progress.responses() > 0 && progress.responses() != read.reported();
-              if (!advanced && !last) {
-                return await(read, periodNanos, deadlineNanos);
-              }
-              if (periodNanos > 0 && progress.responses() > 0) {
-                paused.put(read.id(), read.reportedAt(progress.responses()));
-              }
-              throw advanced ? running(read, progress, periodNanos > 0) : stalled(read);
-            });
+        .thenCompose(ended -> {
+          if (ended) {
+            return read.result();
+          }
+          Awaited.Progress progress = read.access().keepWaiting(deadlineNanos);
+          // The count starts again when the run that the read has waited behind ends.
+          boolean advanced = progress.responses() > 0 && progress.responses() != read.reported();
+          if (!advanced && !last) {
+            return await(read, periodNanos, deadlineNanos);
+          }
+          if (periodNanos > 0 && progress.responses() > 0) {
+            paused.put(read.id(), read.reportedAt(progress.responses()));
+          }
+          throw advanced ? running(read, progress, periodNanos > 0) : stalled(read);
+        });
   }
 
   private static MetadataException running(

@@ -289,15 +289,14 @@ public final class SyncTasks implements LeaderTask {
   private void end(Leadership leadership, PutTask task, UnaryOperator<PutTask> change)
       throws InterruptedException {
     put(leadership, task.getTaskId(), row -> change.apply(row.toBuilder().clearPositions().build()))
-        .ifPresent(
-            ended -> {
-              metrics.counter(MetricNames.SYNC_TASKS_ENDED, ended.getState().name()).inc();
-              LOG.info(
-                  "A background load has ended: {} of {}: {}",
-                  ended.getTaskId(),
-                  ended.getPath(),
-                  ended.getState());
-            });
+        .ifPresent(ended -> {
+          metrics.counter(MetricNames.SYNC_TASKS_ENDED, ended.getState().name()).inc();
+          LOG.info(
+              "A background load has ended: {} of {}: {}",
+              ended.getTaskId(),
+              ended.getPath(),
+              ended.getState());
+        });
   }
 
   /** Journals a changed row, if the task is still open. */

@@ -64,10 +64,9 @@ public final class TaskRows {
    */
   public static PutTask require(AppliedView view, long taskId) {
     return find(view, taskId)
-        .orElseThrow(
-            () ->
-                new MetadataException(
-                    ErrorCode.NOT_FOUND, "There is no background load with the id " + taskId));
+        .orElseThrow(() ->
+            new MetadataException(
+                ErrorCode.NOT_FOUND, "There is no background load with the id " + taskId));
   }
 
   static Optional<PutTask> find(AppliedView view, long taskId) {

@@ -152,15 +152,14 @@ public final class AncestorSyncs {
       Leadership leadership, User user, List<Ancestor> due, SharedRuns.Wait wait) {
     List<CompletableFuture<SyncProgress>> all =
         due.stream()
-            .map(
-                ancestor ->
-                    queue.share(
-                        leadership,
-                        user,
-                        new SharedRuns.Key(
-                            ancestor.mount().mountId(), ancestor.path(), SyncDepth.SELF, null),
-                        wait,
-                        callers -> request(ancestor, callers)))
+            .map(ancestor ->
+                queue.share(
+                    leadership,
+                    user,
+                    new SharedRuns.Key(
+                        ancestor.mount().mountId(), ancestor.path(), SyncDepth.SELF, null),
+                    wait,
+                    callers -> request(ancestor, callers)))
             .toList();
     return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
         .thenApply(unused -> all.stream().map(CompletableFuture::join).toList());

@@ -82,11 +82,10 @@ public final class InvalidationRuns {
     if (first.need() == Backlog.Need.LOOKUPS) {
       List<NamespacePath> entries =
           findings.stream()
-              .flatMap(
-                  finding ->
-                      finding.names().stream()
-                          .filter(name -> NameStates.fits(finding.path(), name))
-                          .map(finding.path()::child))
+              .flatMap(finding ->
+                  finding.names().stream()
+                      .filter(name -> NameStates.fits(finding.path(), name))
+                      .map(finding.path()::child))
               .toList();
       request =
           new SyncRequest(

@@ -143,11 +143,10 @@ public final class Loads {
         top -> {
           SyncProgress own = whole.part();
           return CompletableFuture.completedFuture(own)
-              .thenCompose(
-                  unused ->
-                      own.isCancelled()
-                          ? CompletableFuture.completedFuture(own)
-                          : run(leadership, own, top, recursive, how, demand))
+              .thenCompose(unused ->
+                  own.isCancelled()
+                      ? CompletableFuture.completedFuture(own)
+                      : run(leadership, own, top, recursive, how, demand))
               .exceptionally(failure -> failed(own, top, MetadataExceptions.unwrap(failure)));
         };
     CompletableFuture<?> done =
@@ -237,13 +236,12 @@ public final class Loads {
             memory
                 .rules()
                 .read(view, new Query(path, SyncDepth.ALL, SyncOptions.getDefaultInstance()))
-                .filter(
-                    top ->
-                        top.isDirectory()
-                            && memory
-                                .freshness(leadership)
-                                .marks()
-                                .wasLoaded(view, top.target(), top.mountPoint(), SyncDepth.ALL))
+                .filter(top ->
+                    top.isDirectory()
+                        && memory
+                            .freshness(leadership)
+                            .marks()
+                            .wasLoaded(view, top.target(), top.mountPoint(), SyncDepth.ALL))
                 .map(top -> EntryCounter.onMount(view, memory.rules(), top.target()))
                 .orElse(EntryCounter.Size.UNKNOWN);
         if (size.directories() == 0) {

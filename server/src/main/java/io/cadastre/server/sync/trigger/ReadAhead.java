@@ -90,11 +90,10 @@ public final class ReadAhead {
     boolean isDue(NamespacePath path) {
       Query query = new Query(path, SyncDepth.CHILDREN, read.options(), false);
       return freshness.check(view, query, leadership.clock().millis()).due().stream()
-          .anyMatch(
-              due ->
-                  due.reason() != Verdict.Reason.LOAD
-                      && due.read().isDirectory()
-                      && concerns(due.read()));
+          .anyMatch(due ->
+              due.reason() != Verdict.Reason.LOAD
+                  && due.read().isDirectory()
+                  && concerns(due.read()));
     }
   }
 

@@ -64,15 +64,14 @@ public final class DeleteCollector implements AutoCloseable {
 
   /** Drops the deletes that may be wrong. Their directories get no mark. */
   public synchronized void drop(Predicate<Pending> matches) {
-    forget(
-        delete -> {
-          boolean dropped = matches.test(delete);
-          if (dropped) {
-            context.progress().add(Count.SKIPPED);
-            context.unsettled().add(delete.directoryId());
-          }
-          return dropped;
-        });
+    forget(delete -> {
+      boolean dropped = matches.test(delete);
+      if (dropped) {
+        context.progress().add(Count.SKIPPED);
+        context.unsettled().add(delete.directoryId());
+      }
+      return dropped;
+    });
   }
 
   /** Writes the held deletes, except those of a file system that is only unmounted. */

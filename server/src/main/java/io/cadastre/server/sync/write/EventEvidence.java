@@ -50,30 +50,23 @@ record EventEvidence(SyncContext context, AppliedView view) {
     SyncTarget directory = first.directory();
     context
         .directory(view, directory.path())
-        .ifPresent(
-            found -> {
-              boolean own = context.run().outdatedListings.contains(found.id());
-              Predicate<String> wasAbsent =
-                  context.freshness().listedAbsent(view, found, directory.mount().path(), own);
-              long minMtimeMillis = minMtimeMillis(directory, found);
-              long listedIndex =
-                  minMtimeMillis == 0
-                      ? Long.MAX_VALUE
-                      : context.marks().listedIndex(view, found.id());
-              for (Pending create : creates) {
-                UfsStatus status = ((SyncDecision.Create) create.decision()).status();
-                if (wasAbsent.test(status.name())
-                    && (status.isDirectory()
-                        || minMtimeMillis == 0
-                        || status.mtimeMillis() >= minMtimeMillis)) {
-                  add(
-                      create,
-                      create.path(),
-                      status.isDirectory() ? minMtimeMillis : 0,
-                      listedIndex);
-                }
-              }
-            });
+        .ifPresent(found -> {
+          boolean own = context.run().outdatedListings.contains(found.id());
+          Predicate<String> wasAbsent =
+              context.freshness().listedAbsent(view, found, directory.mount().path(), own);
+          long minMtimeMillis = minMtimeMillis(directory, found);
+          long listedIndex =
+              minMtimeMillis == 0 ? Long.MAX_VALUE : context.marks().listedIndex(view, found.id());
+          for (Pending create : creates) {
+            UfsStatus status = ((SyncDecision.Create) create.decision()).status();
+            if (wasAbsent.test(status.name())
+                && (status.isDirectory()
+                    || minMtimeMillis == 0
+                    || status.mtimeMillis() >= minMtimeMillis)) {
+              add(create, create.path(), status.isDirectory() ? minMtimeMillis : 0, listedIndex);
+            }
+          }
+        });
   }
 
   /**

@@ -123,11 +123,10 @@ final class Overlaps {
     if (failed.isEmpty()) {
       return confirmed;
     }
-    return confirmed.or(
-        (pending, row) -> {
-          NamespacePath path = pending.path();
-          return failed.stream().anyMatch(changed -> FailedChanges.overlap(changed, path));
-        });
+    return confirmed.or((pending, row) -> {
+      NamespacePath path = pending.path();
+      return failed.stream().anyMatch(changed -> FailedChanges.overlap(changed, path));
+    });
   }
 
   private BiPredicate<Pending, byte[]> confirmedByOthers(Pending first) {

@@ -78,13 +78,11 @@ final class SavedPermissions {
   static InodeBody restored(AppliedView view, Pending create, InodeBody body) {
     return HiddenRows.find(view, create.directoryId(), create.decision().name())
         .filter(saved -> saved.getKind() == body.getKind())
-        .map(
-            saved ->
-                permissions(
-                    body.toBuilder()
-                        .setId(
-                            saved.getKind() == InodeKind.DIRECTORY ? saved.getId() : body.getId()),
-                    saved))
+        .map(saved ->
+            permissions(
+                body.toBuilder()
+                    .setId(saved.getKind() == InodeKind.DIRECTORY ? saved.getId() : body.getId()),
+                saved))
         .orElse(body);
   }
 

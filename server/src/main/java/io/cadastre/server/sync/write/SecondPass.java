@@ -316,11 +316,10 @@ final class SecondPass {
         boolean excluded = names.excludes(path.name());
         HiddenRows.find(view, pending.directoryId(), path.name())
             .filter(saved -> !excluded || pending.decision() instanceof SyncDecision.Return)
-            .ifPresent(
-                saved ->
-                    made.addAll(
-                        decisions.ofUnlisted(
-                            view, pending, saved, !excluded && row == null && names.keeps(saved))));
+            .ifPresent(saved ->
+                made.addAll(
+                    decisions.ofUnlisted(
+                        view, pending, saved, !excluded && row == null && names.keeps(saved))));
       }
       if (hasReturned(pending, row, lookup)) {
         made.addAll(evidence.ofReturned(path, InodeRow.id(row)));

@@ -40,14 +40,13 @@ class AttemptsTest {
     Iterator<ErrorCode> answers = List.of(first, second).iterator();
     long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
 
-    assertThatThrownBy(
-            () ->
-                repeated(
-                    CallRequest.getDefaultInstance(),
-                    request -> {
-                      return new MetadataException(answers.next(), "no");
-                    },
-                    end))
+    assertThatThrownBy(() ->
+            repeated(
+                CallRequest.getDefaultInstance(),
+                request -> {
+                  return new MetadataException(answers.next(), "no");
+                },
+                end))
         .isInstanceOfSatisfying(MetadataException.class, e -> assertThat(e.code()).isEqualTo(told));
   }
 
@@ -57,15 +56,14 @@ class AttemptsTest {
         List.of(ErrorCode.NOT_LEADER, ErrorCode.OUTCOME_UNKNOWN, ErrorCode.NOT_FOUND).iterator();
     List<Boolean> onlyAttempt = new ArrayList<>();
 
-    assertThatThrownBy(
-            () ->
-                repeated(
-                    CallRequest.newBuilder().setOnlyAttempt(true).build(),
-                    request -> {
-                      onlyAttempt.add(request.getOnlyAttempt());
-                      return new MetadataException(answers.next(), "no");
-                    },
-                    System.nanoTime() + TimeUnit.MINUTES.toNanos(1)))
+    assertThatThrownBy(() ->
+            repeated(
+                CallRequest.newBuilder().setOnlyAttempt(true).build(),
+                request -> {
+                  onlyAttempt.add(request.getOnlyAttempt());
+                  return new MetadataException(answers.next(), "no");
+                },
+                System.nanoTime() + TimeUnit.MINUTES.toNanos(1)))
         .isInstanceOf(MetadataException.class);
 
     assertThat(onlyAttempt).containsExactly(true, true, false);

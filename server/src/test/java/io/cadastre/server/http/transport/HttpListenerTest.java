@@ -355,10 +355,9 @@ class HttpListenerTest {
     }
 
     // Either of the two, because responses do not stall in the order in which they began.
-    eventually(
-        () ->
-            gauge(MetricNames.HTTP_BUFFERED_BYTES) / LARGE == 3
-                && stalled.get(1).isOpen() != stalled.get(2).isOpen());
+    eventually(() ->
+        gauge(MetricNames.HTTP_BUFFERED_BYTES) / LARGE == 3
+            && stalled.get(1).isOpen() != stalled.get(2).isOpen());
     assertThat(List.of(stalled.get(0), stalled.get(3))).allMatch(Exchange::isOpen);
     assertThat(dropped("memory_limit")).isEqualTo(1);
   }

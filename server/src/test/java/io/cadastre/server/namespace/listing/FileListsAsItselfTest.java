@@ -77,11 +77,10 @@ class FileListsAsItselfTest {
           List.of(ListOptions.DEFAULT, ListOptions.DEFAULT.withPageEntries(1))) {
         assertThat(list(file, options))
             .singleElement()
-            .satisfies(
-                entry -> {
-                  assertThat(entry.getName()).isEqualTo(itself.getName());
-                  assertThat(entry.getId()).isEqualTo(itself.getId());
-                });
+            .satisfies(entry -> {
+              assertThat(entry.getName()).isEqualTo(itself.getName());
+              assertThat(entry.getId()).isEqualTo(itself.getId());
+            });
         assertThat(list(file, options.withRecursive(true)))
             .singleElement()
             .satisfies(entry -> assertThat(entry.getPath()).isEqualTo(file));

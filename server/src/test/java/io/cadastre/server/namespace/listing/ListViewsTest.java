@@ -72,11 +72,10 @@ class ListViewsTest {
     master.client().createDirectory("/two");
 
     boolean stillOpen =
-        lease.read(
-            () -> {
-              views.close();
-              return lease.read(() -> true);
-            });
+        lease.read(() -> {
+          views.close();
+          return lease.read(() -> true);
+        });
 
     assertThat(stillOpen).isTrue();
     assertThatThrownBy(() -> lease.read(() -> true)).hasMessageContaining("stopping");

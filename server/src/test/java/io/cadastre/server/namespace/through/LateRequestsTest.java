@@ -138,12 +138,11 @@ class LateRequestsTest {
     failOver();
     mount.directory("/data/file");
     await()
-        .until(
-            () -> {
-              try (AppliedView view = mount.master.view();
-                  RowCursor intents = view.scan(Family.INTENTS, new byte[0], null)) {
-                return !intents.valid();
-              }
-            });
+        .until(() -> {
+          try (AppliedView view = mount.master.view();
+              RowCursor intents = view.scan(Family.INTENTS, new byte[0], null)) {
+            return !intents.valid();
+          }
+        });
   }
 }

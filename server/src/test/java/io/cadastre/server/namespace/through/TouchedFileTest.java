@@ -80,11 +80,10 @@ class TouchedFileTest {
   void deleteWithFingerprintAcceptsAnotherChangeTime() {
     DeleteOptions copiedVersion = onlyCurrentVersion("/m/d/one");
     await()
-        .until(
-            () -> {
-              Files.setAttribute(root.resolve("d/one"), "unix:mode", 0600);
-              return !sync("/m/d/one").getFingerprint().equals(copiedVersion.fingerprint());
-            });
+        .until(() -> {
+          Files.setAttribute(root.resolve("d/one"), "unix:mode", 0600);
+          return !sync("/m/d/one").getFingerprint().equals(copiedVersion.fingerprint());
+        });
     client.delete("/m/d/one", copiedVersion);
     assertThat(root.resolve("d/one")).doesNotExist();
   }

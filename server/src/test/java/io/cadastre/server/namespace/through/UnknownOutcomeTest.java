@@ -278,12 +278,11 @@ class UnknownOutcomeTest {
     mount.file("/data/refused/to", 2);
     mount.store.faults().on(StoreOperation.RENAME).fail(Kind.DENIED);
     assertThat(
-            code(
-                () ->
-                    mount
-                        .client
-                        .withRetries(false)
-                        .rename("/data/refused/from", "/data/refused/to", true)))
+            code(() ->
+                mount
+                    .client
+                    .withRetries(false)
+                    .rename("/data/refused/from", "/data/refused/to", true)))
         .isEqualTo(ErrorCode.STORE_REFUSED);
     assertThat(mount.store.peek("refused/to").size()).isEqualTo(2);
     assertThat(mount.status("/data/refused/from").getId()).isEqualTo(from);
@@ -379,19 +378,17 @@ class UnknownOutcomeTest {
         .on(StoreOperation.SET_ATTRIBUTES)
         .at("exchanged")
         .times(1)
-        .run(
-            () -> {
-              mount.store.remove("exchanged");
-              mount.store.write("exchanged", 3);
-            });
+        .run(() -> {
+          mount.store.remove("exchanged");
+          mount.store.write("exchanged", 3);
+        });
     mount.store.faults().on(StoreOperation.SET_ATTRIBUTES).at("exchanged").times(1).loseAnswer();
     assertThat(
-            code(
-                () ->
-                    mount
-                        .client
-                        .withRetries(false)
-                        .setAttributes("/data/exchanged", AttributeChanges.NONE.mode(0700))))
+            code(() ->
+                mount
+                    .client
+                    .withRetries(false)
+                    .setAttributes("/data/exchanged", AttributeChanges.NONE.mode(0700))))
         .isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
     // The next access compares the path, and finds the file.
     assertThat(mount.status("/data/exchanged").getKind()).isEqualTo(InodeKind.FILE);

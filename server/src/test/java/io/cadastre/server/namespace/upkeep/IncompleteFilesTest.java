@@ -67,11 +67,10 @@ class IncompleteFilesTest {
       store.faults().on(StoreOperation.STATUS).at("unknown").fail(Kind.UNKNOWN);
 
       await()
-          .until(
-              () ->
-                  !client.exists("/outside").value()
-                      && !client.exists("/data/absent", KNOWN).value()
-                      && !client.getStatus("/data/present", KNOWN).value().getIncomplete());
+          .until(() ->
+              !client.exists("/outside").value()
+                  && !client.exists("/data/absent", KNOWN).value()
+                  && !client.getStatus("/data/present", KNOWN).value().getIncomplete());
       FileStatus completed = client.getStatus("/data/present", KNOWN).value();
       assertThat(completed.getId()).isEqualTo(present);
       assertThat(completed.getSize()).isEqualTo(11);

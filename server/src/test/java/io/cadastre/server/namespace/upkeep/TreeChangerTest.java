@@ -93,18 +93,16 @@ class TreeChangerTest {
   private Map<String, String> attributes(String path) {
     Map<String, String> found = new TreeMap<>();
     try (ListStream pages = admin.list(path, ListOptions.DEFAULT.withRecursive(true))) {
-      pages.forEachRemaining(
-          page ->
-              page.entries()
-                  .forEach(
-                      entry ->
-                          found.put(
-                              entry.getPath(),
-                              entry.getOwner()
-                                  + ":"
-                                  + entry.getGroup()
-                                  + " "
-                                  + Integer.toOctalString(entry.getMode()))));
+      pages.forEachRemaining(page ->
+          page.entries()
+              .forEach(entry ->
+                  found.put(
+                      entry.getPath(),
+                      entry.getOwner()
+                          + ":"
+                          + entry.getGroup()
+                          + " "
+                          + Integer.toOctalString(entry.getMode()))));
     }
     return found;
   }

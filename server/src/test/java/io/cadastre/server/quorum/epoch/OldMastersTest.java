@@ -107,9 +107,8 @@ class OldMastersTest {
     long kept = client.createDirectory("/kept").served().stateIndex();
     await()
         .ignoreException(MetadataException.class)
-        .until(
-            () ->
-                reader.health().role().equals("READER") && reader.health().appliedIndex() >= kept);
+        .until(() ->
+            reader.health().role().equals("READER") && reader.health().appliedIndex() >= kept);
     voter.close();
     reader.close();
 
@@ -131,10 +130,9 @@ class OldMastersTest {
     ChangeMembersRequest remove = ChangeMembersRequest.newBuilder().setRemove("m2").build();
     await()
         .ignoreException(MetadataException.class)
-        .until(
-            () ->
-                client.admin().quorum().getMembersCount() == 1
-                    || !client.admin().changeMembers(remove).getChanges());
+        .until(() ->
+            client.admin().quorum().getMembersCount() == 1
+                || !client.admin().changeMembers(remove).getChanges());
     assertThat(client.createDirectory("/kept/after/removal").served().node()).isEqualTo("m1");
     assertThat(client.admin().quorum().getMembersList())
         .extracting(QuorumMember::getNode)
@@ -252,11 +250,10 @@ class OldMastersTest {
     header.put(ClusterEpoch.METADATA, "2 " + cluster);
     ManagedChannel channel = new Dialer(Optional.empty()).dial(HostPort.parse(master.address()));
     open.add(channel::shutdownNow);
-    assertThatThrownBy(
-            () ->
-                EpochServiceGrpc.newBlockingStub(channel)
-                    .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(header))
-                    .announce(AnnounceRequest.getDefaultInstance()))
+    assertThatThrownBy(() ->
+            EpochServiceGrpc.newBlockingStub(channel)
+                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(header))
+                .announce(AnnounceRequest.getDefaultInstance()))
         .hasMessageContaining("has seen epoch 2");
 
     assertThat(client(master).exists("/new").value()).isFalse();
@@ -311,11 +308,10 @@ class OldMastersTest {
   private void awaitBackup(TestNode master, Path backups, int epoch) {
     await()
         .pollInterval(Duration.ofMillis(300))
-        .until(
-            () ->
-                shell(master)
-                    .run("journal", "backups", backups.toString(), "--json")
-                    .out()
-                    .contains("\"epoch\":" + epoch));
+        .until(() ->
+            shell(master)
+                .run("journal", "backups", backups.toString(), "--json")
+                .out()
+                .contains("\"epoch\":" + epoch));
   }
 }

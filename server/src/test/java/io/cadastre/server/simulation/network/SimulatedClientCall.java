@@ -68,10 +68,8 @@ final class SimulatedClientCall<Q, R> extends ClientCall<Q, R> implements Connec
               machine.after(deadline.timeRemaining(TimeUnit.NANOSECONDS)),
               () -> abandon(Status.DEADLINE_EXCEEDED.withDescription("deadline exceeded")));
     }
-    connection.toServer(
-        () ->
-            remote =
-                connection.server().open(connection, this, method.getFullMethodName(), headers));
+    connection.toServer(() ->
+        remote = connection.server().open(connection, this, method.getFullMethodName(), headers));
     machine.post(network.now(), this::ready);
   }
 

@@ -90,11 +90,10 @@ public final class Machine {
 
   /** As {@link #call}, without a result. */
   public void run(Runnable code) {
-    call(
-        () -> {
-          code.run();
-          return null;
-        });
+    call(() -> {
+      code.run();
+      return null;
+    });
   }
 
   /** Stops all its threads until a virtual time, like SIGSTOP. Its clocks keep running. */

@@ -64,10 +64,9 @@ class EventCostTest {
         store.uri(),
         MountOptions.DEFAULT.withProperties(Map.of(MemoryUnderFileSystemFactory.EVENTS, "true")));
     await()
-        .until(
-            () ->
-                client.listMounts().value().getMountsList().stream()
-                    .anyMatch(mount -> mount.getEvents().getGapMillis() > 0));
+        .until(() ->
+            client.listMounts().value().getMountsList().stream()
+                .anyMatch(mount -> mount.getEvents().getGapMillis() > 0));
     client.loadMetadata(
         "/m", LoadOptions.DEFAULT.withRecursive(true).withForce(true), progress -> {});
     rewrite(1);
@@ -105,13 +104,12 @@ class EventCostTest {
 
   private void awaitTotals() {
     await()
-        .untilAsserted(
-            () -> {
-              ownReads.incrementAndGet();
-              try (AppliedView view = master.view()) {
-                assertThat(view.totals(InodeRow.ROOT_ID).bytes()).isEqualTo(bytes);
-              }
-            });
+        .untilAsserted(() -> {
+          ownReads.incrementAndGet();
+          try (AppliedView view = master.view()) {
+            assertThat(view.totals(InodeRow.ROOT_ID).bytes()).isEqualTo(bytes);
+          }
+        });
   }
 
   private Cost now() {

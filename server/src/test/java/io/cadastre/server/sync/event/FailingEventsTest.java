@@ -170,10 +170,8 @@ class FailingEventsTest {
     start("0");
     client.mount("/second", store.uri(), MountOptions.DEFAULT.withShared(true));
     await()
-        .until(
-            () ->
-                client.listMounts().value().getMountsList().stream()
-                    .allMatch(MountEntry::hasEvents));
+        .until(() ->
+            client.listMounts().value().getMountsList().stream().allMatch(MountEntry::hasEvents));
     assertThat(isListed("/second/a/file")).isTrue();
     assertThat(isListed("/second/b/file")).isTrue();
 
@@ -192,13 +190,12 @@ class FailingEventsTest {
     store.write("a/silent", 1);
     client.getStatus("/m/a/silent", ReadOptions.DEFAULT.withSyncIntervalMillis(0));
     await()
-        .until(
-            () -> {
-              try (AppliedView view = master.view()) {
-                PutEventSource row = EventRows.all(view).get(0);
-                return row.getSuspectPath().equals("/m/a/silent") || row.getMissed() > 0;
-              }
-            });
+        .until(() -> {
+          try (AppliedView view = master.view()) {
+            PutEventSource row = EventRows.all(view).get(0);
+            return row.getSuspectPath().equals("/m/a/silent") || row.getMissed() > 0;
+          }
+        });
 
     master.restart();
     client = master.client();
@@ -213,9 +210,8 @@ class FailingEventsTest {
     store.write("t/17/silent", 1);
 
     await()
-        .until(
-            () ->
-                IntStream.range(0, 40).filter(i -> isListed("/m/t/" + i + "/silent")).count() == 1);
+        .until(() ->
+            IntStream.range(0, 40).filter(i -> isListed("/m/t/" + i + "/silent")).count() == 1);
   }
 
   @Test
@@ -269,14 +265,13 @@ class FailingEventsTest {
     store.write("a/silent", 1);
 
     await()
-        .until(
-            () ->
-                client
-                    .feeds()
-                    .read("/m", position, 10, Duration.ofSeconds(1))
-                    .value()
-                    .getChangesList()
-                    .stream()
-                    .anyMatch(change -> change.getPath().equals("/m/a/silent")));
+        .until(() ->
+            client
+                .feeds()
+                .read("/m", position, 10, Duration.ofSeconds(1))
+                .value()
+                .getChangesList()
+                .stream()
+                .anyMatch(change -> change.getPath().equals("/m/a/silent")));
   }
 }

@@ -164,11 +164,10 @@ class InvalidatedPathsTest {
         .faults()
         .on(StoreOperation.STATUS)
         .matching(path -> path.endsWith("/new"))
-        .run(
-            () -> {
-              arrived.countDown();
-              await().until(() -> arrived.getCount() == 0);
-            });
+        .run(() -> {
+          arrived.countDown();
+          await().until(() -> arrived.getCount() == 0);
+        });
     List<String> paths = List.of("a/b/new", "y/new", "z/new");
     paths.forEach(path -> store.write(path, 1));
     synchronized (store.events()) {

@@ -53,16 +53,15 @@ class WebhooksTest {
 
   @Test
   void aBodyThatItsSourceRefusesCountsNothing() {
-    assertThatThrownBy(
-            () ->
-                webhooks
-                    .counted(
-                        pool.open(),
-                        LARGE,
-                        body -> {
-                          throw MetadataException.invalid("body", "not JSON");
-                        })
-                    .cancel(false))
+    assertThatThrownBy(() ->
+            webhooks
+                .counted(
+                    pool.open(),
+                    LARGE,
+                    body -> {
+                      throw MetadataException.invalid("body", "not JSON");
+                    })
+                .cancel(false))
         .hasMessageContaining("not JSON");
 
     assertThat(pool.usedBytes()).isZero();

@@ -119,12 +119,11 @@ class LockedEntriesTest {
         .faults()
         .on(StoreOperation.LIST)
         .at(directory)
-        .run(
-            () -> {
-              if (listings.incrementAndGet() == 2) {
-                action.run();
-              }
-            });
+        .run(() -> {
+          if (listings.incrementAndGet() == 2) {
+            action.run();
+          }
+        });
   }
 
   private void writeFiles(long size) {

@@ -114,11 +114,10 @@ final class BucketEndpoint implements SimulatedHttpClient.Endpoint {
     Map<String, String> fingerprints = new HashMap<>();
     sender
         .look(view -> Bucket.walk(view, mount))
-        .ifPresent(
-            known -> {
-              known.forEach((path, entry) -> fingerprints.put(path, entry.content()));
-              checker.namespaceHas(mount, fingerprints);
-            });
+        .ifPresent(known -> {
+          known.forEach((path, entry) -> fingerprints.put(path, entry.content()));
+          checker.namespaceHas(mount, fingerprints);
+        });
   }
 
   private void serve(Request request, CompletableFuture<Answer> response) {

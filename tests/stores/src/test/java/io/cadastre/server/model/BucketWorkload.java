@@ -121,9 +121,8 @@ final class BucketWorkload {
     List<String> tables = TABLES.stream().map(table -> root + "/" + table).toList();
     List<String> free =
         tables.stream()
-            .filter(
-                table ->
-                    bucket.objects(table + "/").keySet().stream().noneMatch(BucketWorkload::isFile))
+            .filter(table ->
+                bucket.objects(table + "/").keySet().stream().noneMatch(BucketWorkload::isFile))
             .toList();
     return dice.from(free.isEmpty() || dice.chance(10) ? tables : free);
   }

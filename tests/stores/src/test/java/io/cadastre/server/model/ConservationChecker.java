@@ -242,13 +242,12 @@ final class ConservationChecker {
   /** The files with their contents, and the directories, whether or not they have markers. */
   private Map<String, String> tree() {
     Map<String, String> tree = new TreeMap<>();
-    objects.forEach(
-        (key, version) -> {
-          tree.put(key, version.contents());
-          for (int slash = key.indexOf('/'); slash >= 0; slash = key.indexOf('/', slash + 1)) {
-            tree.put(key.substring(0, slash + 1), DIRECTORY);
-          }
-        });
+    objects.forEach((key, version) -> {
+      tree.put(key, version.contents());
+      for (int slash = key.indexOf('/'); slash >= 0; slash = key.indexOf('/', slash + 1)) {
+        tree.put(key.substring(0, slash + 1), DIRECTORY);
+      }
+    });
     return tree;
   }
 

@@ -79,10 +79,9 @@ final class ConservationRun implements Run {
       world.history.note(setup.toString());
       MountOptions shared = MountOptions.DEFAULT.withWritable(true).withShared(true);
       for (String mount : BucketSetup.MOUNTS) {
-        retry(
-            () ->
-                world.client.mount(
-                    mount, "s3://simulated/", shared.withProperties(setup.options(mount))));
+        retry(() ->
+            world.client.mount(
+                mount, "s3://simulated/", shared.withProperties(setup.options(mount))));
       }
       for (int round = 0; round < rounds; round++) {
         round("r" + round);
@@ -175,11 +174,10 @@ final class ConservationRun implements Run {
   }
 
   private CompletableFuture<Void> within(int millis, Runnable action) {
-    return CompletableFuture.runAsync(
-        () -> {
-          faults.sleepUpTo(millis);
-          action.run();
-        });
+    return CompletableFuture.runAsync(() -> {
+      faults.sleepUpTo(millis);
+      action.run();
+    });
   }
 
   private OwnCalls.Answer settle(BucketCall call) {

@@ -48,10 +48,9 @@ final class DirectoryHistory {
     Set<String> names = new HashSet<>(versions.keySet());
     names.addAll(shown.keySet());
     return names.stream()
-        .allMatch(
-            name ->
-                Objects.equals(versions.get(name), shown.get(name))
-                    || wasTouchedSince(base, name, shown.get(name)));
+        .allMatch(name ->
+            Objects.equals(versions.get(name), shown.get(name))
+                || wasTouchedSince(base, name, shown.get(name)));
   }
 
   private boolean wasTouchedSince(int base, String name, Long version) {

@@ -41,14 +41,10 @@ final class NamesOracle {
 
   boolean isExcluded(String key) {
     return Stream.of(key.split("/", -1))
-        .anyMatch(
-            name ->
-                patterns.stream()
-                    .anyMatch(
-                        one ->
-                            one.startsWith("*")
-                                ? name.endsWith(one.substring(1))
-                                : name.equals(one)));
+        .anyMatch(name ->
+            patterns.stream()
+                .anyMatch(one ->
+                    one.startsWith("*") ? name.endsWith(one.substring(1)) : name.equals(one)));
   }
 
   /** Whether a file and a directory compete for this path, or for one above it. */
@@ -67,16 +63,14 @@ final class NamesOracle {
   void changing(String key, boolean removed) {
     secrets
         .entrySet()
-        .removeIf(
-            secret -> {
-              String path = secret.getKey();
-              if (key.equals(path)) {
-                return removed != secret.getValue();
-              }
-              return !removed
-                  && (path.startsWith(key + "/")
-                      || (!secret.getValue() && key.startsWith(path + "/")));
-            });
+        .removeIf(secret -> {
+          String path = secret.getKey();
+          if (key.equals(path)) {
+            return removed != secret.getValue();
+          }
+          return !removed
+              && (path.startsWith(key + "/") || (!secret.getValue() && key.startsWith(path + "/")));
+        });
   }
 
   /**
@@ -103,23 +97,21 @@ final class NamesOracle {
     Map<String, Long> entries = new TreeMap<>();
     bucket
         .objects(root + "/")
-        .forEach(
-            (key, object) -> {
-              String path = key.replaceFirst("//.*", "/");
-              if (!path.endsWith("/") && !isHidden(key)) {
-                entries.put(path, object.size());
-              }
-              for (int end = path.indexOf('/'); end >= 0; end = path.indexOf('/', end + 1)) {
-                entries.put(path.substring(0, end), DIRECTORY);
-              }
-            });
+        .forEach((key, object) -> {
+          String path = key.replaceFirst("//.*", "/");
+          if (!path.endsWith("/") && !isHidden(key)) {
+            entries.put(path, object.size());
+          }
+          for (int end = path.indexOf('/'); end >= 0; end = path.indexOf('/', end + 1)) {
+            entries.put(path.substring(0, end), DIRECTORY);
+          }
+        });
     secrets()
-        .forEach(
-            (path, directory) -> {
-              for (String at = path; directory && !at.isEmpty(); at = UfsPath.parent(at)) {
-                entries.put(at, DIRECTORY);
-              }
-            });
+        .forEach((path, directory) -> {
+          for (String at = path; directory && !at.isEmpty(); at = UfsPath.parent(at)) {
+            entries.put(at, DIRECTORY);
+          }
+        });
     entries.keySet().removeIf(path -> path.equals(root) || isExcluded(path));
     return entries;
   }

@@ -126,17 +126,16 @@ final class NamesReader {
   private void checkSecrets() {
     oracle
         .secrets()
-        .forEach(
-            (path, directory) -> {
-              checkDenied("read", path, bobsKeys.checkRead(directory ? path + "/f" : path));
-              if (directory) {
-                checkDenied("list", path, bobsKeys.list(KeyQuery.of(path + "/")));
-                checkDenied(
-                    "list around",
-                    path,
-                    bobsKeys.checkListed(KeyQuery.of(root + "/"), Optional.empty()));
-              }
-            });
+        .forEach((path, directory) -> {
+          checkDenied("read", path, bobsKeys.checkRead(directory ? path + "/f" : path));
+          if (directory) {
+            checkDenied("list", path, bobsKeys.list(KeyQuery.of(path + "/")));
+            checkDenied(
+                "list around",
+                path,
+                bobsKeys.checkListed(KeyQuery.of(root + "/"), Optional.empty()));
+          }
+        });
   }
 
   private void checkDenied(String action, String path, CompletableFuture<?> call) {

@@ -220,13 +220,12 @@ final class NamesRun implements Run {
       List<CompletableFuture<Void>> actors, int percent, int times, Runnable action) {
     if (dice.chance(percent)) {
       actors.add(
-          CompletableFuture.runAsync(
-              () -> {
-                for (int i = 0; i < times; i++) {
-                  faults.sleepUpTo(PAUSE_MILLIS);
-                  action.run();
-                }
-              }));
+          CompletableFuture.runAsync(() -> {
+            for (int i = 0; i < times; i++) {
+              faults.sleepUpTo(PAUSE_MILLIS);
+              action.run();
+            }
+          }));
     }
   }
 
@@ -327,10 +326,9 @@ final class NamesRun implements Run {
     List<String> next = dice.from(EXCLUSIONS);
     if (dice.chance(15)) {
       String interval = dice.oneOf("0", "-1", "1h");
-      tolerate(
-          () ->
-              world.client.setPolicy(
-                  at(root + "/a"), Map.of("cadastre.user.file.metadata.sync.interval", interval)));
+      tolerate(() ->
+          world.client.setPolicy(
+              at(root + "/a"), Map.of("cadastre.user.file.metadata.sync.interval", interval)));
       return;
     }
     if (next.equals(patterns)) {
@@ -351,20 +349,17 @@ final class NamesRun implements Run {
   private void load() {
     LoadOptions options = LoadOptions.DEFAULT.withRecursive(true).withForce(dice.chance(75));
     world.history.note("load" + (options.force() ? ", forced" : ""));
-    tolerate(
-        () -> {
-          LoadMetadataProgress result =
-              world.client.loadMetadata(at(root), options, progress -> {});
-          world.history.note("load has ended");
-          world.invariants.check(
-              Invariant.AVAILABLE,
-              hasFaults
-                  || result.getFailuresList().stream()
-                      .allMatch(
-                          failure ->
-                              failure.getMessage().matches(".*(same name|empty component).*")),
-              result.getFailuresList().toString());
-        });
+    tolerate(() -> {
+      LoadMetadataProgress result = world.client.loadMetadata(at(root), options, progress -> {});
+      world.history.note("load has ended");
+      world.invariants.check(
+          Invariant.AVAILABLE,
+          hasFaults
+              || result.getFailuresList().stream()
+                  .allMatch(
+                      failure -> failure.getMessage().matches(".*(same name|empty component).*")),
+          result.getFailuresList().toString());
+    });
   }
 
   private void require(String what, CallRequest.Builder request) {

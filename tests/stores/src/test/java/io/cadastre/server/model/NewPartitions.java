@@ -271,9 +271,8 @@ final class NewPartitions {
           .filter(file -> open.get(file) == Upload.EXCLUSIVE)
           .forEach(expected::add);
       String start = top.isEmpty() ? "" : top + "/";
-      expected.removeIf(
-          path ->
-              !path.startsWith(start) || (!recursive && path.indexOf('/', start.length()) >= 0));
+      expected.removeIf(path ->
+          !path.startsWith(start) || (!recursive && path.indexOf('/', start.length()) >= 0));
       Set<String> shown = list(top, ListOptions.DEFAULT.withRecursive(recursive).withRead(read));
       world.invariants.check(
           Invariant.DIRECTORIES,
@@ -285,15 +284,13 @@ final class NewPartitions {
   private Set<String> list(String directory, ListOptions options) {
     Set<String> shown = new TreeSet<>();
     try (ListStream pages = world.client.list(at(directory), options)) {
-      pages.forEachRemaining(
-          page ->
-              page.entries()
-                  .forEach(
-                      entry ->
-                          shown.add(
-                              entry.getPath().isEmpty()
-                                  ? UfsPath.child(directory, entry.getName())
-                                  : entry.getPath().substring(at("").length()))));
+      pages.forEachRemaining(page ->
+          page.entries()
+              .forEach(entry ->
+                  shown.add(
+                      entry.getPath().isEmpty()
+                          ? UfsPath.child(directory, entry.getName())
+                          : entry.getPath().substring(at("").length()))));
     }
     return shown;
   }

@@ -114,13 +114,12 @@ final class PartialReads {
     endpoint.bucket.remove(mountPrefix + "kept");
     ListOptions exact = options(LoadType.ONCE, 0).withRecursive(dice.chance(50));
     try (ListStream pages = world.client.list(PartsRun.MOUNT, exact)) {
-      pages.forEachRemaining(
-          page ->
-              world.invariants.check(
-                  Invariant.ONE_STATE,
-                  page.entries().stream().allMatch(entry -> entry.getKind() == InodeKind.DIRECTORY)
-                      && page.served().staleReason().isEmpty(),
-                  "the emptied mount lists " + page.entries()));
+      pages.forEachRemaining(page ->
+          world.invariants.check(
+              Invariant.ONE_STATE,
+              page.entries().stream().allMatch(entry -> entry.getKind() == InodeKind.DIRECTORY)
+                  && page.served().staleReason().isEmpty(),
+              "the emptied mount lists " + page.entries()));
     }
   }
 

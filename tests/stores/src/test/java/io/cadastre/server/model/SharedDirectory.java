@@ -163,19 +163,16 @@ final class SharedDirectory {
   private void checkObjects() {
     bucket
         .objects(prefix)
-        .forEach(
-            (key, object) -> {
-              if (foreign.contains(object.size())) {
-                boolean denied = isDenied(key.substring(prefix.length()));
-                world.invariants.check(
-                    Invariant.CLOSED,
-                    denied || !closed.contains(object.size()),
-                    "bob may read " + key);
-                if (denied) {
-                  closed.add(object.size());
-                }
-              }
-            });
+        .forEach((key, object) -> {
+          if (foreign.contains(object.size())) {
+            boolean denied = isDenied(key.substring(prefix.length()));
+            world.invariants.check(
+                Invariant.CLOSED, denied || !closed.contains(object.size()), "bob may read " + key);
+            if (denied) {
+              closed.add(object.size());
+            }
+          }
+        });
   }
 
   private boolean isDenied(String key) {

@@ -69,11 +69,8 @@ record Intent(
     List<String> matches =
         state.entries().keySet().stream()
             .filter(path -> !path.contains("/."))
-            .filter(
-                path ->
-                    FileSystems.getDefault()
-                        .getPathMatcher("glob:" + pattern)
-                        .matches(Path.of(path)))
+            .filter(path ->
+                FileSystems.getDefault().getPathMatcher("glob:" + pattern).matches(Path.of(path)))
             .toList();
     return matches.isEmpty() ? List.of(pattern) : matches;
   }

@@ -40,12 +40,11 @@ final class Testbed implements AutoCloseable {
   private final TestMaster master;
 
   Testbed(Path directory) {
-    server.between(
-        (request, store) ->
-            disturbance.apply(
-                store,
-                () -> MemoryBucket.Answer.error(403, "AccessDenied"),
-                () -> MemoryBucket.Answer.error(504, "GatewayTimeout")));
+    server.between((request, store) ->
+        disturbance.apply(
+            store,
+            () -> MemoryBucket.Answer.error(403, "AccessDenied"),
+            () -> MemoryBucket.Answer.error(504, "GatewayTimeout")));
     List<UnderFileSystemFactory> factories =
         ServiceLoader.load(UnderFileSystemFactory.class).stream()
             .map(ServiceLoader.Provider::get)
@@ -65,12 +64,11 @@ final class Testbed implements AutoCloseable {
     await()
         .pollDelay(Duration.ZERO)
         .atMost(Waits.TIMEOUT)
-        .until(
-            () ->
-                master
-                    .http("/metrics")
-                    .lines()
-                    .anyMatch(line -> line.matches("cadastre_calls_in_progress\\S* 0(\\.0)?")));
+        .until(() ->
+            master
+                .http("/metrics")
+                .lines()
+                .anyMatch(line -> line.matches("cadastre_calls_in_progress\\S* 0(\\.0)?")));
   }
 
   MountOptions bucketOptions() {

@@ -66,10 +66,9 @@ class UnprivilegedReplacementTest {
     assertThat(after.rights()).hasSizeGreaterThan(FILES);
     after
         .rights()
-        .forEach(
-            (path, rights) -> {
-              assertThat(before.rights().get(path)).as(path).containsAll(rights);
-            });
+        .forEach((path, rights) -> {
+          assertThat(before.rights().get(path)).as(path).containsAll(rights);
+        });
     assertThat(warnings).isNotEmpty().allMatch(text -> text.contains("the old one's group"));
   }
 

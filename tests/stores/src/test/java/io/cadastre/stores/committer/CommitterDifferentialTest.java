@@ -213,12 +213,11 @@ class CommitterDifferentialTest {
                   BucketOperation.PUT_OBJECT));
       history.add("the first response to each " + lost + " is lost");
       Set<String> seen = ConcurrentHashMap.newKeySet();
-      lake.s3.between(
-          (request, store) -> {
-            Answer answer = store.get();
-            boolean hit = request.operation() == lost && !request.isFromMaster();
-            return hit && seen.add(request.key() + request.query()) ? null : answer;
-          });
+      lake.s3.between((request, store) -> {
+        Answer answer = store.get();
+        boolean hit = request.operation() == lost && !request.isFromMaster();
+        return hit && seen.add(request.key() + request.query()) ? null : answer;
+      });
     }
     if (random.nextInt(3) == 0) {
       String route = oneOf(List.of("create", "create", "rename", "delete", "batch/complete"));

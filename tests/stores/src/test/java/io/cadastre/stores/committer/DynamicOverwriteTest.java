@@ -141,58 +141,53 @@ class DynamicOverwriteTest {
     if (obstacle == Obstacle.EXCLUDED_KEY) {
       useMountWithExclusions();
     }
-    lake.asEngine(
-        () -> {
-          Driver job = overwrite();
-          place(obstacle);
-          List<String> old = files();
+    lake.asEngine(() -> {
+      Driver job = overwrite();
+      place(obstacle);
+      List<String> old = files();
 
-          assertThatThrownBy(() -> job.commit(PARTITIONS))
-              .hasMessageContainingAll("has changed nothing", "replace a=1/b=0", obstacle.reason);
-          job.abort();
+      assertThatThrownBy(() -> job.commit(PARTITIONS))
+          .hasMessageContainingAll("has changed nothing", "replace a=1/b=0", obstacle.reason);
+      job.abort();
 
-          assertThat(files()).isEqualTo(old);
-          assertThatThrownBy(() -> lake.files().delete(new Path(table + "/a=1/b=0"), true))
-              .as("the check agrees with the cluster")
-              .isInstanceOf(IOException.class);
-        });
+      assertThat(files()).isEqualTo(old);
+      assertThatThrownBy(() -> lake.files().delete(new Path(table + "/a=1/b=0"), true))
+          .as("the check agrees with the cluster")
+          .isInstanceOf(IOException.class);
+    });
   }
 
   @Test
   void exclusionsAndAStickyBitThatProtectNothingAreNoObstacle() throws Exception {
     useMountWithExclusions();
-    lake.asEngine(
-        () -> {
-          Driver job = overwrite();
-          giveAway(table + "/a=1", 01777);
-          lake.bucket.write(key + "/a=1/b=0/late", "late");
+    lake.asEngine(() -> {
+      Driver job = overwrite();
+      giveAway(table + "/a=1", 01777);
+      lake.bucket.write(key + "/a=1/b=0/late", "late");
 
-          job.commit(PARTITIONS);
+      job.commit(PARTITIONS);
 
-          assertThat(files()).containsExactly("a=0/b=0/new", "a=1/b=0/new", "a=2/b=0/new");
-        });
+      assertThat(files()).containsExactly("a=0/b=0/new", "a=1/b=0/new", "a=2/b=0/new");
+    });
   }
 
   @Test
   void aStoreThatRefusesLaterGivesAnErrorWithTheReplacedPartitions() throws Exception {
-    lake.asEngine(
-        () -> {
-          Driver job = overwrite();
-          lake.s3.between(
-              (request, store) ->
-                  request.operation() == BucketOperation.COPY_OBJECT
-                          && request.key().startsWith(key + "/a=1/")
-                      ? Answer.error(403, "AccessDenied")
-                      : store.get());
+    lake.asEngine(() -> {
+      Driver job = overwrite();
+      lake.s3.between((request, store) ->
+          request.operation() == BucketOperation.COPY_OBJECT
+                  && request.key().startsWith(key + "/a=1/")
+              ? Answer.error(403, "AccessDenied")
+              : store.get());
 
-          assertThatThrownBy(() -> job.commit(PARTITIONS))
-              .hasMessageContaining(
-                  "has replaced 1 of 3 partitions [a=0/b=0], and has stopped at %s/a=1/b=0,",
-                  table);
-          job.abort();
+      assertThatThrownBy(() -> job.commit(PARTITIONS))
+          .hasMessageContaining(
+              "has replaced 1 of 3 partitions [a=0/b=0], and has stopped at %s/a=1/b=0,", table);
+      job.abort();
 
-          assertThat(files()).containsExactly("a=0/b=0/new", "a=2/b=0/old");
-        });
+      assertThat(files()).containsExactly("a=0/b=0/new", "a=2/b=0/old");
+    });
   }
 
   /** A rename into the new directory would give a table with both rows, and report success. */
@@ -200,19 +195,18 @@ class DynamicOverwriteTest {
   void aPartitionThatTheCacheHidesFailsTheDefaultCommitter() throws Exception {
     Configuration plain = new Configuration(lake.configuration);
     plain.unset(Lake.FACTORY);
-    lake.asEngine(
-        () -> {
-          Driver job = job(plain, "new");
-          lake.files().listStatus(new Path(table));
-          lake.files().mkdirs(new Path(table + "/a=0"));
-          lake.files().listStatus(new Path(table + "/a=0"));
-          lake.bucket.write(key + "/a=0/b=0/other", "other");
+    lake.asEngine(() -> {
+      Driver job = job(plain, "new");
+      lake.files().listStatus(new Path(table));
+      lake.files().mkdirs(new Path(table + "/a=0"));
+      lake.files().listStatus(new Path(table + "/a=0"));
+      lake.bucket.write(key + "/a=0/b=0/other", "other");
 
-          assertThatThrownBy(() -> job.commit(PARTITIONS)).hasMessageContaining("Failed to rename");
-          job.abort();
+      assertThatThrownBy(() -> job.commit(PARTITIONS)).hasMessageContaining("Failed to rename");
+      job.abort();
 
-          assertThat(files()).containsExactly("a=0/b=0/other");
-        });
+      assertThat(files()).containsExactly("a=0/b=0/other");
+    });
   }
 
   @Test

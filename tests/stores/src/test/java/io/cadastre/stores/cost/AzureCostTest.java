@@ -137,24 +137,19 @@ abstract class AzureCostTest {
           client.list(
               ("/m/" + directory).replaceAll("/$", ""),
               ListOptions.DEFAULT.withRecursive(recursive))) {
-        pages.forEachRemaining(
-            page ->
-                page.entries().stream()
-                    .filter(entry -> entry.getKind() == InodeKind.FILE)
-                    .forEach(
-                        entry ->
-                            listed.add(
-                                recursive
-                                    ? entry.getPath().substring("/m/".length())
-                                    : directory + entry.getName())));
+        pages.forEachRemaining(page ->
+            page.entries().stream()
+                .filter(entry -> entry.getKind() == InodeKind.FILE)
+                .forEach(entry ->
+                    listed.add(
+                        recursive
+                            ? entry.getPath().substring("/m/".length())
+                            : directory + entry.getName())));
       }
       Set<String> expected =
           files.stream()
-              .filter(
-                  file ->
-                      recursive
-                          ? file.startsWith(directory)
-                          : Lake.directoryOf(file).equals(directory))
+              .filter(file ->
+                  recursive ? file.startsWith(directory) : Lake.directoryOf(file).equals(directory))
               .collect(Collectors.toSet());
       assertThat(listed.equals(expected))
           .as("%d files of %d in '%s'", listed.size(), expected.size(), directory)
@@ -192,11 +187,10 @@ abstract class AzureCostTest {
             kind == 3 ? () -> client.getStatus("/m/" + file) : listing(directory, kind < 2, files);
         long keys =
             files.stream()
-                .filter(
-                    other ->
-                        kind < 2
-                            ? other.startsWith(directory)
-                            : kind == 2 && Lake.directoryOf(other).equals(directory))
+                .filter(other ->
+                    kind < 2
+                        ? other.startsWith(directory)
+                        : kind == 2 && Lake.directoryOf(other).equals(directory))
                 .count();
         long limit = 2 * (1 + keys / Contents.PAGE_KEYS) + 10;
         long sent = cost(read);
@@ -217,13 +211,12 @@ abstract class AzureCostTest {
   void aPartitionedTableIsListedInFullPages() {
     List<String> files =
         IntStream.range(0, PARTITIONS * FILES_EACH)
-            .mapToObj(
-                i ->
-                    "table/day="
-                        + LocalDate.ofEpochDay(18_000 + i / FILES_EACH)
-                        + "/part-"
-                        + i
-                        + ".snappy.parquet")
+            .mapToObj(i ->
+                "table/day="
+                    + LocalDate.ofEpochDay(18_000 + i / FILES_EACH)
+                    + "/part-"
+                    + i
+                    + ".snappy.parquet")
             .toList();
     mount(files, true);
     for (String state : List.of("unloaded", "due")) {
@@ -243,14 +236,13 @@ abstract class AzureCostTest {
     listing("", true, files).run();
     client.getStatus("/m/implied/deep", ReadOptions.DEFAULT.withSyncIntervalMillis(0));
     assertThat(
-            requestsOf(
-                () ->
-                    assertThat(
-                            client
-                                .checkMount(MountCheckRequest.ofMount("/m").withTestWrites(true))
-                                .value()
-                                .getPassed())
-                        .isTrue()))
+            requestsOf(() ->
+                assertThat(
+                        client
+                            .checkMount(MountCheckRequest.ofMount("/m").withTestWrites(true))
+                            .value()
+                            .getPassed())
+                    .isTrue()))
         .isPositive();
     MountCheckRequest writable =
         MountCheckRequest.ofStore(BlobServer.uri(container, ""), options.withWritable(true));

@@ -66,11 +66,10 @@ class BalanceTest {
       client.mount(
           "/lake", "s3://bucket/", MountOptions.DEFAULT.withWritable(true).withProperties(options));
       client.setPolicy("/lake", Map.of(Testbed.INTERVAL_KEY, "1h"));
-      server.between(
-          (request, store) -> {
-            (request.isFromMaster() ? ofMasters : ofClients).increment();
-            return store.get();
-          });
+      server.between((request, store) -> {
+        (request.isFromMaster() ? ofMasters : ofClients).increment();
+        return store.get();
+      });
 
       for (int member = 0; member < MasterCluster.SIZE; member++) {
         Configuration configuration = s3a();
@@ -85,13 +84,12 @@ class BalanceTest {
       otherCauses(new Shell(directory, String.join(",", cluster.addresses())));
 
       await()
-          .untilAsserted(
-              () -> {
-                Map<String, Long> sent = total(client).getSentMap();
-                assertThat(sent).containsOnlyKeys("read", "change", "event", "command");
-                assertThat(sent.values().stream().mapToLong(Long::longValue).sum())
-                    .isEqualTo(ofMasters.sum());
-              });
+          .untilAsserted(() -> {
+            Map<String, Long> sent = total(client).getSentMap();
+            assertThat(sent).containsOnlyKeys("read", "change", "event", "command");
+            assertThat(sent.values().stream().mapToLong(Long::longValue).sum())
+                .isEqualTo(ofMasters.sum());
+          });
       Configuration bare = bare(server);
       for (int member = 0; member < MasterCluster.SIZE; member++) {
         query(URI.create("s3a://bucket/table"), bare);
@@ -130,11 +128,10 @@ class BalanceTest {
           "/lake", "s3://bucket/", MountOptions.DEFAULT.withWritable(true).withProperties(options));
       client.setPolicy("/lake", Map.of(Testbed.INTERVAL_KEY, interval));
       LongAdder requests = new LongAdder();
-      server.between(
-          (request, store) -> {
-            requests.increment();
-            return store.get();
-          });
+      server.between((request, store) -> {
+        requests.increment();
+        return store.get();
+      });
       Configuration configuration = bare(server);
       commit(URI.create("s3a://bucket/tables/bare"), configuration);
       long ofS3a = requests.sumThenReset();
@@ -144,12 +141,11 @@ class BalanceTest {
 
       assertThat(requests.sum()).isLessThan((long) (maxRatio * ofS3a));
       await()
-          .untilAsserted(
-              () -> {
-                MountRequests total = total(client);
-                long sent = total.getSentMap().values().stream().mapToLong(Long::longValue).sum();
-                assertThat(total.getSaved() - sent).isCloseTo(ofS3a - requests.sum(), within(5L));
-              });
+          .untilAsserted(() -> {
+            MountRequests total = total(client);
+            long sent = total.getSentMap().values().stream().mapToLong(Long::longValue).sum();
+            assertThat(total.getSaved() - sent).isCloseTo(ofS3a - requests.sum(), within(5L));
+          });
     }
   }
 

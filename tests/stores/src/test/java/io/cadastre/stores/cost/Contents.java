@@ -33,17 +33,15 @@ final class Contents {
    * @param mounts the prefix of each mount point
    */
   Contents(MemoryBucket bucket, Map<String, String> mounts) {
-    mounts.forEach(
-        (point, prefix) -> {
-          NavigableMap<String, Long> sizes = new TreeMap<>();
-          bucket
-              .objects(prefix)
-              .forEach(
-                  (key, object) ->
-                      sizes.put(point + "/" + key.substring(prefix.length()), object.size()));
-          objects.put(point, sizes);
-          sizes.forEach(this::add);
-        });
+    mounts.forEach((point, prefix) -> {
+      NavigableMap<String, Long> sizes = new TreeMap<>();
+      bucket
+          .objects(prefix)
+          .forEach((key, object) ->
+              sizes.put(point + "/" + key.substring(prefix.length()), object.size()));
+      objects.put(point, sizes);
+      sizes.forEach(this::add);
+    });
   }
 
   private void add(String path, long size) {

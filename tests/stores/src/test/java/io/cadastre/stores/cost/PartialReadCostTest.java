@@ -94,13 +94,12 @@ class PartialReadCostTest {
   private static List<Request> withinBudget(long bare, Testbed.Action read) throws Exception {
     List<Request> sent = testbed.requestsOf(read);
     assertThat(sent.size())
-        .as(
-            () ->
-                sent.stream()
-                    .limit(30)
-                    .map(request -> request.method() + " " + request.key() + request.query())
-                    .toList()
-                    .toString())
+        .as(() ->
+            sent.stream()
+                .limit(30)
+                .map(request -> request.method() + " " + request.key() + request.query())
+                .toList()
+                .toString())
         .isLessThanOrEqualTo((int) (2 * bare + 10));
     return sent;
   }
@@ -248,10 +247,9 @@ class PartialReadCostTest {
     for (int last = 1; last > 0; sent += last) {
       last =
           testbed
-              .requestsOf(
-                  () ->
-                      assertThat(list("/flat", ListOptions.DEFAULT.withLimit(10)))
-                          .isEqualTo(names(0, 10)))
+              .requestsOf(() ->
+                  assertThat(list("/flat", ListOptions.DEFAULT.withLimit(10)))
+                      .isEqualTo(names(0, 10)))
               .size();
       assertThat(++reads).isLessThan(30);
     }
@@ -267,20 +265,18 @@ class PartialReadCostTest {
           1,
           () ->
               assertThat(
-                      testbed.throughGateway(
-                          s3 ->
-                              s3
-                                  .listObjectsV2(
-                                      request ->
-                                          request
-                                              .bucket(Testbed.BUCKET)
-                                              .prefix(keys + "flat/")
-                                              .delimiter(delimiter)
-                                              .maxKeys(maxKeys))
-                                  .contents()
-                                  .stream()
-                                  .map(object -> object.key())
-                                  .toList()))
+                      testbed.throughGateway(s3 ->
+                          s3
+                              .listObjectsV2(request ->
+                                  request
+                                      .bucket(Testbed.BUCKET)
+                                      .prefix(keys + "flat/")
+                                      .delimiter(delimiter)
+                                      .maxKeys(maxKeys))
+                              .contents()
+                              .stream()
+                              .map(object -> object.key())
+                              .toList()))
                   .hasSize(maxKeys));
     }
   }
@@ -324,12 +320,11 @@ class PartialReadCostTest {
     // One request for each planned range, and a few that confirm the deletions.
     assertThat(sent).hasSizeLessThanOrEqualTo(13 + 5);
     assertThat(
-            testbed.requestsOf(
-                () -> {
-                  assertThat(list("/t", ListOptions.DEFAULT)).containsExactly("3", "5", "7");
-                  assertThat(list("/t/3/deep", ListOptions.DEFAULT)).containsExactly(name(3_000));
-                  assertThat(list("/t/7/deep", ListOptions.DEFAULT)).containsExactly(name(7_999));
-                }))
+            testbed.requestsOf(() -> {
+              assertThat(list("/t", ListOptions.DEFAULT)).containsExactly("3", "5", "7");
+              assertThat(list("/t/3/deep", ListOptions.DEFAULT)).containsExactly(name(3_000));
+              assertThat(list("/t/7/deep", ListOptions.DEFAULT)).containsExactly(name(7_999));
+            }))
         .isEmpty();
   }
 
@@ -358,9 +353,8 @@ class PartialReadCostTest {
   void filesInHashedDirectories() throws Exception {
     List<String> files =
         IntStream.range(0, 100)
-            .mapToObj(
-                number ->
-                    "t/%d/%d/%d/%d/data".formatted(number % 7, number % 5, number % 3, number))
+            .mapToObj(number ->
+                "t/%d/%d/%d/%d/data".formatted(number % 7, number % 5, number % 3, number))
             .toList();
     files.forEach(this::write);
 
@@ -375,10 +369,8 @@ class PartialReadCostTest {
   @Test
   void filesWithSiblingsAndAbsentNames() throws Exception {
     names(0, 50)
-        .forEach(
-            name ->
-                Stream.of("", ".crc", ".json", ".md5")
-                    .forEach(suffix -> write("t/" + name + suffix)));
+        .forEach(name ->
+            Stream.of("", ".crc", ".json", ".md5").forEach(suffix -> write("t/" + name + suffix)));
 
     withinBudget(
         50, () -> names(0, 50).forEach(name -> testbed.client.getStatus(root + "/t/" + name)));
@@ -386,22 +378,20 @@ class PartialReadCostTest {
         50,
         () ->
             names(50, 100)
-                .forEach(
-                    name ->
-                        assertThat(testbed.client.exists(root + "/t/" + name).value()).isFalse()));
+                .forEach(name ->
+                    assertThat(testbed.client.exists(root + "/t/" + name).value()).isFalse()));
   }
 
   /** Iceberg and Delta look for many names of a table before they create it. */
   @Test
   void absentNamesBelowAnAbsentDirectory() throws Exception {
     List<Request> sent =
-        testbed.requestsOf(
-            () -> {
-              for (int version = 0; version < 20; version++) {
-                String path = root + "/table/metadata/v" + version;
-                assertThat(testbed.client.exists(path, ALWAYS_DUE).value()).isFalse();
-              }
-            });
+        testbed.requestsOf(() -> {
+          for (int version = 0; version < 20; version++) {
+            String path = root + "/table/metadata/v" + version;
+            assertThat(testbed.client.exists(path, ALWAYS_DUE).value()).isFalse();
+          }
+        });
     assertThat(sent).hasSizeLessThanOrEqualTo(20 + 2);
 
     write("table/metadata/a/b/v1");

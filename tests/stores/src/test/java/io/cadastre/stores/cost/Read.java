@@ -177,11 +177,10 @@ record Read(
   private static Stream<String> sizesOfChildren(Contents contents, String directory) {
     return contents
         .children(directory)
-        .map(
-            child ->
-                (child.isDirectory() ? contents.bytes(child.path()) : child.size())
-                    + " "
-                    + child.path());
+        .map(child ->
+            (child.isDirectory() ? contents.bytes(child.path()) : child.size())
+                + " "
+                + child.path());
   }
 
   private static Stream<String> totals(Contents contents, String directory) {
@@ -194,15 +193,11 @@ record Read(
     List<Entry> entries = new ArrayList<>();
     try (ListStream pages =
         lake.testbed.client.list(directory, ListOptions.DEFAULT.withRecursive(recursive))) {
-      pages.forEachRemaining(
-          page ->
-              page.entries()
-                  .forEach(
-                      each ->
-                          entries.add(
-                              entry(
-                                  recursive ? each.getPath() : directory + "/" + each.getName(),
-                                  each))));
+      pages.forEachRemaining(page ->
+          page.entries()
+              .forEach(each ->
+                  entries.add(
+                      entry(recursive ? each.getPath() : directory + "/" + each.getName(), each))));
     }
     return entries;
   }
@@ -286,33 +281,25 @@ record Read(
   private static List<Entry> inventory(Lake lake, String directory) {
     return fs(lake, "inventory", directory).stream()
         .flatMap(line -> INVENTORY_ROW.matcher(line).results())
-        .map(
-            row ->
-                new Entry(
-                    row.group(1), row.group(2).equals("directory"), Long.parseLong(row.group(3))))
+        .map(row ->
+            new Entry(row.group(1), row.group(2).equals("directory"), Long.parseLong(row.group(3))))
         .toList();
   }
 
   private static List<String> keys(Lake lake, String directory, String delimiter)
       throws IOException {
-    return lake.testbed.throughGateway(
-        s3 -> {
-          Map<String, Long> sizes = new TreeMap<>();
-          s3.listObjectsV2Paginator(
-                  request ->
-                      request
-                          .bucket(Testbed.BUCKET)
-                          .prefix(lake.prefixOf(directory))
-                          .delimiter(delimiter))
-              .forEach(
-                  page -> {
-                    page.contents().forEach(object -> sizes.put(object.key(), object.size()));
-                    page.commonPrefixes().forEach(common -> sizes.put(common.prefix(), 0L));
-                  });
-          return sizes.entrySet().stream()
-              .map(each -> Contents.entry(lake.pathOf(each.getKey()), each.getValue()).toString())
-              .toList();
-        });
+    return lake.testbed.throughGateway(s3 -> {
+      Map<String, Long> sizes = new TreeMap<>();
+      s3.listObjectsV2Paginator(request ->
+              request.bucket(Testbed.BUCKET).prefix(lake.prefixOf(directory)).delimiter(delimiter))
+          .forEach(page -> {
+            page.contents().forEach(object -> sizes.put(object.key(), object.size()));
+            page.commonPrefixes().forEach(common -> sizes.put(common.prefix(), 0L));
+          });
+      return sizes.entrySet().stream()
+          .map(each -> Contents.entry(lake.pathOf(each.getKey()), each.getValue()).toString())
+          .toList();
+    });
   }
 
   static List<Entry> listFiles(Testbed testbed, String directory) throws IOException {

@@ -218,11 +218,10 @@ class ReadCostTest {
   }
 
   private void report() {
-    worst.forEach(
-        (name, cost) ->
-            System.out.printf(
-                "FIGURE %s: %d reads; the worst sent %d requests, the bare client %d: %.2f of the limit (seed %d)%n",
-                name, reads.get(name), cost.sent(), cost.bare(), cost.shareOfLimit(), cost.seed()));
+    worst.forEach((name, cost) ->
+        System.out.printf(
+            "FIGURE %s: %d reads; the worst sent %d requests, the bare client %d: %.2f of the limit (seed %d)%n",
+            name, reads.get(name), cost.sent(), cost.bare(), cost.shareOfLimit(), cost.seed()));
     System.out.printf("FIGURE %d reads had to send no request%n", freshReads);
     assertThat(failures.size()).withFailMessage(() -> String.join("\n", failures)).isZero();
   }

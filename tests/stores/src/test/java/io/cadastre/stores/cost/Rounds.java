@@ -43,11 +43,10 @@ final class Rounds {
   /** The number of requests in each round of an action, for at most this many rounds. */
   List<Integer> of(Testbed.Action action, Predicate<Request> counted, int limit) throws Exception {
     FutureTask<Void> task =
-        new FutureTask<>(
-            () -> {
-              action.run();
-              return null;
-            });
+        new FutureTask<>(() -> {
+          action.run();
+          return null;
+        });
     List<Integer> sizes = new ArrayList<>();
     hold(counted);
     try {

@@ -144,11 +144,10 @@ class TableCostTest {
     }
     List<Callable<Void>> listings = new ArrayList<>();
     for (String partition : partitions()) {
-      listings.add(
-          () -> {
-            listFiles(partition);
-            return null;
-          });
+      listings.add(() -> {
+        listFiles(partition);
+        return null;
+      });
     }
     ExecutorService threads = Executors.newFixedThreadPool(TRINO_THREADS);
     try {
@@ -181,12 +180,11 @@ class TableCostTest {
         testbed.time.advance(INTERVAL.multipliedBy(2));
         int sent =
             testbed
-                .requestsOf(
-                    () -> {
-                      for (String partition : added) {
-                        assertThat(Read.listFiles(testbed, partition)).hasSize(1);
-                      }
-                    })
+                .requestsOf(() -> {
+                  for (String partition : added) {
+                    assertThat(Read.listFiles(testbed, partition)).hasSize(1);
+                  }
+                })
                 .size();
         assertThat(sent).as("round %d", round).isLessThanOrEqualTo(GROWTH / 2);
       }

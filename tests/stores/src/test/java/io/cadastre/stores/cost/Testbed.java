@@ -84,16 +84,15 @@ final class Testbed implements AutoCloseable {
             "file:" + Files.writeString(directory.resolve("id"), S3Server.KEY_ID),
             "s3.secret.key",
             "file:" + Files.writeString(directory.resolve("key"), S3Server.SECRET));
-    server.between(
-        (request, store) -> {
-          requests.add(request);
-          rounds.awaitTurn(request);
-          var response = store.get();
-          if (isPage(request)) {
-            Optional.ofNullable(duringNextPage.getAndSet(null)).ifPresent(this::runUncounted);
-          }
-          return response;
-        });
+    server.between((request, store) -> {
+      requests.add(request);
+      rounds.awaitTurn(request);
+      var response = store.get();
+      if (isPage(request)) {
+        Optional.ofNullable(duringNextPage.getAndSet(null)).ifPresent(this::runUncounted);
+      }
+      return response;
+    });
     master =
         TestMaster.in(directory.resolve("master"))
             .caching()
@@ -180,19 +179,17 @@ final class Testbed implements AutoCloseable {
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(5))
         .atMost(Waits.TIMEOUT)
-        .until(
-            () ->
-                master
-                    .http("/metrics")
-                    .lines()
-                    .filter(
-                        line ->
-                            line.startsWith("cadastre_sync_threads_busy")
-                                || line.startsWith("cadastre_sync_waiting"))
-                    .map(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
-                    .distinct()
-                    .toList()
-                    .equals(List.of(0.0)));
+        .until(() ->
+            master
+                .http("/metrics")
+                .lines()
+                .filter(line ->
+                    line.startsWith("cadastre_sync_threads_busy")
+                        || line.startsWith("cadastre_sync_waiting"))
+                .map(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                .distinct()
+                .toList()
+                .equals(List.of(0.0)));
   }
 
   /** Starts a gateway for one call, because a running one notices a new mount only later. */

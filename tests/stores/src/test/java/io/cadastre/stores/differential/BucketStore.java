@@ -57,16 +57,13 @@ abstract class BucketStore implements Store {
     String prefix = "root-" + ++roots;
     write(prefix + "/", new Tree.Entry("", 0, false));
     tree.entries()
-        .forEach(
-            (key, entry) -> {
-              boolean implied =
-                  key.endsWith("/")
-                      && tree.hasChildren(Tree.parent(key))
-                      && key.hashCode() % 2 == 0;
-              if (!implied) {
-                write(prefix + "/" + key, entry);
-              }
-            });
+        .forEach((key, entry) -> {
+          boolean implied =
+              key.endsWith("/") && tree.hasChildren(Tree.parent(key)) && key.hashCode() % 2 == 0;
+          if (!implied) {
+            write(prefix + "/" + key, entry);
+          }
+        });
     return URI.create("s3a://" + bucket() + "/" + prefix);
   }
 
@@ -76,14 +73,13 @@ abstract class BucketStore implements Store {
     String prefix = prefix(root);
     SortedMap<String, Tree.Entry> entries = new TreeMap<>();
     objects(prefix)
-        .forEach(
-            (fullKey, entry) -> {
-              String key = fullKey.substring(prefix.length());
-              entries.put(key, entry);
-              for (String above = Tree.parent(key); !above.isEmpty(); above = Tree.parent(above)) {
-                entries.putIfAbsent(above + "/", new Tree.Entry("", 0, false));
-              }
-            });
+        .forEach((fullKey, entry) -> {
+          String key = fullKey.substring(prefix.length());
+          entries.put(key, entry);
+          for (String above = Tree.parent(key); !above.isEmpty(); above = Tree.parent(above)) {
+            entries.putIfAbsent(above + "/", new Tree.Entry("", 0, false));
+          }
+        });
     entries.remove("");
     return new Tree(entries);
   }

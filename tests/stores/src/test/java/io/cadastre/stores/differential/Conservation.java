@@ -110,20 +110,16 @@ record Conservation(
       return Stream.empty();
     }
     return Stream.of("stranger", Scenario.Protection.USER)
-        .flatMap(
-            user ->
-                Stream.of("none", old.group(), now.group())
-                    .map(group -> new Caller(user, List.of(group), false, "")))
-        .filter(
-            caller ->
-                Stream.of(Permissions.READ, Permissions.WRITE, Permissions.EXECUTE)
-                    .anyMatch(
-                        right ->
-                            Permissions.allows(caller, now, right)
-                                && !Permissions.allows(caller, old, right)))
-        .map(
-            caller ->
-                "%s grants more: %s %s may do more with %s, %s, than with %s, %s"
-                    .formatted(cause, caller.user(), caller.groups(), copy, now, original, old));
+        .flatMap(user ->
+            Stream.of("none", old.group(), now.group())
+                .map(group -> new Caller(user, List.of(group), false, "")))
+        .filter(caller ->
+            Stream.of(Permissions.READ, Permissions.WRITE, Permissions.EXECUTE)
+                .anyMatch(right ->
+                    Permissions.allows(caller, now, right)
+                        && !Permissions.allows(caller, old, right)))
+        .map(caller ->
+            "%s grants more: %s %s may do more with %s, %s, than with %s, %s"
+                .formatted(cause, caller.user(), caller.groups(), copy, now, original, old));
   }
 }

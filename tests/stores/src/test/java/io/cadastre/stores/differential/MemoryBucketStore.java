@@ -105,10 +105,8 @@ final class MemoryBucketStore extends BucketStore {
     SortedMap<String, Tree.Entry> objects = new TreeMap<>();
     bucket
         .objects(prefix)
-        .forEach(
-            (key, object) ->
-                objects.put(
-                    key, new Tree.Entry(object.text(), 0, object.attributes().isArchived())));
+        .forEach((key, object) ->
+            objects.put(key, new Tree.Entry(object.text(), 0, object.attributes().isArchived())));
     return objects;
   }
 

@@ -55,10 +55,9 @@ enum Setup {
     return Stream.of(values())
         .filter(setup -> setup.toString().equals(name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "Unknown store " + name + "; use one of " + Arrays.toString(values())));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "Unknown store " + name + "; use one of " + Arrays.toString(values())));
   }
 
   Store open(Path directory) throws IOException {

@@ -17,13 +17,10 @@ record Snapshot(Tree tree, Map<String, InodeAccess> access) {
   static Tree join(Tree store, Tree disk) {
     SortedMap<String, Tree.Entry> entries = new TreeMap<>();
     Map.of(STORE, store, DISK, disk)
-        .forEach(
-            (top, tree) ->
-                tree.entries()
-                    .forEach(
-                        (key, entry) ->
-                            entries.put(
-                                top + "/" + key, new Tree.Entry(entry.content(), 0, false))));
+        .forEach((top, tree) ->
+            tree.entries()
+                .forEach((key, entry) ->
+                    entries.put(top + "/" + key, new Tree.Entry(entry.content(), 0, false))));
     entries.keySet().removeIf(key -> key.endsWith(".crc"));
     return new Tree(entries);
   }

@@ -129,14 +129,13 @@ final class TransferRun implements StoreHook, AutoCloseable {
         && !transfer.hasEqualNames()) {
       violation = differenceFromBare(result, after.tree());
     }
-    return violation.map(
-        text ->
-            "%s\n  %s\n  removed %s, added %s"
-                .formatted(
-                    text,
-                    result,
-                    before.tree().minus(after.tree()),
-                    after.tree().minus(before.tree())));
+    return violation.map(text ->
+        "%s\n  %s\n  removed %s, added %s"
+            .formatted(
+                text,
+                result,
+                before.tree().minus(after.tree()),
+                after.tree().minus(before.tree())));
   }
 
   private void stopIfEndless(Thread caller) {

@@ -148,11 +148,10 @@ enum Difference {
       throws IOException {
     Tree tree = step.before().only(path -> true);
     tree.entries()
-        .replaceAll(
-            (path, entry) ->
-                entry.isDirectory() && entry.acl().contains(",mask::")
-                    ? entry.withAcl(entry.mode(), entry.acl().replaceAll(right, replacement))
-                    : entry);
+        .replaceAll((path, entry) ->
+            entry.isDirectory() && entry.acl().contains(",mask::")
+                ? entry.withAcl(entry.mode(), entry.acl().replaceAll(right, replacement))
+                : entry);
     return step.instead(tree, step.call()).outcome().isDenied();
   }
 

@@ -136,11 +136,10 @@ final class KernelStore implements Store {
   private static List<AclEntry> masked(List<AclEntry> entries, int mask) {
     return entries.stream()
         .filter(line -> line.tag() != AclEntry.Tag.MASK)
-        .map(
-            line ->
-                line.isMasked()
-                    ? new AclEntry(line.scope(), line.tag(), line.name(), line.permissions() & mask)
-                    : line)
+        .map(line ->
+            line.isMasked()
+                ? new AclEntry(line.scope(), line.tag(), line.name(), line.permissions() & mask)
+                : line)
         .collect(Collectors.toCollection(ArrayList::new));
   }
 

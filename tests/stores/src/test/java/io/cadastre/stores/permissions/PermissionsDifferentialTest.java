@@ -129,10 +129,9 @@ class PermissionsDifferentialTest {
         Call call = generator.call(run.tree());
         List<String> near =
             run.tree()
-                .paths(
-                    path ->
-                        !path.equals(Tree.ROOT)
-                            && call.paths().stream().anyMatch(top -> Tree.isWithin(path, top)));
+                .paths(path ->
+                    !path.equals(Tree.ROOT)
+                        && call.paths().stream().anyMatch(top -> Tree.isWithin(path, top)));
         if (i % CALLS_PER_EXCLUSION == 0 && !call.operation().isRead() && !near.isEmpty()) {
           run.compareWhileExcluded(near.get(i / CALLS_PER_EXCLUSION % near.size()), call);
         } else {

@@ -129,13 +129,10 @@ record AzureOptions(
 
   private static StorePrices prices(String text) {
     return RequestPrices.parse(text)
-        .orElseThrow(
-            () ->
-                invalid(
-                    PRICES,
-                    "'"
-                        + text
-                        + "': expected none, or dollars per 1,000 requests such as LIST=0.005"));
+        .orElseThrow(() ->
+            invalid(
+                PRICES,
+                "'" + text + "': expected none, or dollars per 1,000 requests such as LIST=0.005"));
   }
 
   static MetadataException invalid(String option, String problem) {

@@ -83,11 +83,10 @@ record EventGrid(ContainerLocation location, AzureOptions options) implements We
     List<ObjectEvent> changes =
         new ArrayList<>(at(account + "/" + subject.group(1), subject.group(2), created, subtree));
     if (name.equals("BlobCreated") && isOnlyStarted(field(event, "data"))) {
-      changes.replaceAll(
-          change ->
-              change.scope() == Scope.ENTRY
-                  ? new ObjectEvent(change.bucket(), change.path(), Scope.STARTED, false)
-                  : change);
+      changes.replaceAll(change ->
+          change.scope() == Scope.ENTRY
+              ? new ObjectEvent(change.bucket(), change.path(), Scope.STARTED, false)
+              : change);
     }
     if (name.endsWith("Renamed")) {
       Matcher source = match(BLOB_URL, field(event, "data"), "sourceUrl");

@@ -136,11 +136,10 @@ final class FlatContainer extends Container {
     }
     Optional<Position> next =
         seek.map(from -> new Position(from, "", at.after(), folders))
-            .or(
-                () ->
-                    spanEnded
-                        ? Optional.empty()
-                        : Optional.of(new Position(at.from(), page.marker(), last, folders)));
+            .or(() ->
+                spanEnded
+                    ? Optional.empty()
+                    : Optional.of(new Position(at.from(), page.marker(), last, folders)));
     return new ListPage(
         keys.values().stream().filter(Objects::nonNull).toList(),
         keys.keySet().stream().filter(key -> keys.get(key) == null).toList(),
@@ -246,11 +245,10 @@ final class FlatContainer extends Container {
     List<Item> items =
         page.items().stream()
             .filter(item -> item.name().compareTo(query.startAfter()) >= 0)
-            .map(
-                item ->
-                    item.type() == Type.FOLDER
-                        ? new Item(item.name(), Type.BLOB, item.status(), false)
-                        : item)
+            .map(item ->
+                item.type() == Type.FOLDER
+                    ? new Item(item.name(), Type.BLOB, item.status(), false)
+                    : item)
             .toList();
     return new BlobPage(items, page.marker()).asListed(!query.delimiter().isEmpty());
   }

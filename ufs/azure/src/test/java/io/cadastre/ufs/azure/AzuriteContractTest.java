@@ -77,14 +77,13 @@ class AzuriteContractTest extends AbstractContainerTest {
     String token = token(new BlobContainerSasPermission().setReadPermission(true));
     String key = "A" + BlobServer.KEY.substring(1);
     Map.of(AzureOptions.SAS_TOKEN, token, AzureOptions.ACCOUNT_KEY, key)
-        .forEach(
-            (option, secret) -> {
-              try (UnderFileSystem store = open(option, secret)) {
-                assertThatThrownBy(() -> store.checkMount(false, soon()))
-                    .hasMessageContainingAll("status 403", option)
-                    .hasMessageNotContainingAny("sig=", secret);
-              }
-            });
+        .forEach((option, secret) -> {
+          try (UnderFileSystem store = open(option, secret)) {
+            assertThatThrownBy(() -> store.checkMount(false, soon()))
+                .hasMessageContainingAll("status 403", option)
+                .hasMessageNotContainingAny("sig=", secret);
+          }
+        });
   }
 
   private String token(BlobContainerSasPermission permission) {

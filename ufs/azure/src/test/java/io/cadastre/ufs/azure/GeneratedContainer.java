@@ -201,10 +201,8 @@ public final class GeneratedContainer {
         .isEqualTo(
             keys.tailSet(after, false).stream()
                 .filter(key -> end == null || compareNames(key, end) <= 0)
-                .filter(
-                    key ->
-                        !key.endsWith("/")
-                            || !Objects.toString(keys.higher(key), "").startsWith(key))
+                .filter(key ->
+                    !key.endsWith("/") || !Objects.toString(keys.higher(key), "").startsWith(key))
                 .toList());
   }
 

@@ -225,12 +225,11 @@ class RequestsTest {
   void anIdentitysTokenIsSentAsABearerToken() {
     List<String> scopes = new ArrayList<>();
     BlobService service =
-        withIdentity(
-            request -> {
-              scopes.addAll(request.getScopes());
-              return Mono.just(
-                  new AccessToken("entra", OffsetDateTime.now(ZoneOffset.UTC).plusHours(1)));
-            });
+        withIdentity(request -> {
+          scopes.addAll(request.getScopes());
+          return Mono.just(
+              new AccessToken("entra", OffsetDateTime.now(ZoneOffset.UTC).plusHours(1)));
+        });
     service.list(new ListQuery("", "", "", "", 1), soon());
     service.account(soon());
     assertThat(scopes).containsExactly("https://storage.azure.com/.default");

@@ -70,13 +70,12 @@ record HdfsSettings(
     Set<String> known = new HashSet<>(OWN);
     settings
         .options()
-        .forEach(
-            (key, value) -> {
-              if (PASSED_ON.stream().anyMatch(key::startsWith)) {
-                passedOn.put(key, value);
-                known.add(key);
-              }
-            });
+        .forEach((key, value) -> {
+          if (PASSED_ON.stream().anyMatch(key::startsWith)) {
+            passedOn.put(key, value);
+            known.add(key);
+          }
+        });
     settings.checkOptions(HdfsUnderFileSystemFactory.SCHEME, known);
     settings.flag(EVENTS);
     eventsInterval(settings);

@@ -137,12 +137,11 @@ final class HdfsTree {
   <T> T change(String action, String path, StoreDeadline deadline, Change<T> request) {
     deadline.check();
     try {
-      return send(
-          nameNode -> {
-            // Connecting may have taken the rest of the time.
-            deadline.check();
-            return outlastingThrottling(true, deadline, () -> request.send(nameNode));
-          });
+      return send(nameNode -> {
+        // Connecting may have taken the rest of the time.
+        deadline.check();
+        return outlastingThrottling(true, deadline, () -> request.send(nameNode));
+      });
     } catch (IOException | IllegalArgumentException e) {
       if (user.isPresent() && HdfsErrors.isUnauthorized(e)) {
         UfsException refusal = connection.notImpersonated(user.get(), e);

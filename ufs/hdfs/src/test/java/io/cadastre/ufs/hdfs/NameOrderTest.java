@@ -90,18 +90,17 @@ class NameOrderTest {
     List<byte[]> server = sorted(names, false);
     pages = 0;
     NameOrder<String> order =
-        new NameOrder<>(
-            after -> {
-              pages++;
-              int from = 0;
-              while (from < server.size() && Arrays.compare(server.get(from), after) <= 0) {
-                from++;
-              }
-              int to = Math.min(server.size(), from + limit);
-              List<Named<String>> page = new ArrayList<>();
-              server.subList(from, to).forEach(name -> page.add(named(name)));
-              return new Batch<>(page, to < server.size());
-            });
+        new NameOrder<>(after -> {
+          pages++;
+          int from = 0;
+          while (from < server.size() && Arrays.compare(server.get(from), after) <= 0) {
+            from++;
+          }
+          int to = Math.min(server.size(), from + limit);
+          List<Named<String>> page = new ArrayList<>();
+          server.subList(from, to).forEach(name -> page.add(named(name)));
+          return new Batch<>(page, to < server.size());
+        });
     List<byte[]> seen = new ArrayList<>();
     while (order.hasMore()) {
       order.next().forEach(one -> seen.add(one.name()));

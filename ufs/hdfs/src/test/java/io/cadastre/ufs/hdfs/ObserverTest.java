@@ -70,11 +70,10 @@ class ObserverTest {
         CompletableFuture.supplyAsync(
             () -> store.status(path, StoreDeadline.after(Duration.ofSeconds(30))));
     Awaitility.await()
-        .until(
-            () -> {
-              cluster.getNameNodeRpc(0).rollEditLog();
-              return answer.isDone();
-            });
+        .until(() -> {
+          cluster.getNameNodeRpc(0).rollEditLog();
+          return answer.isDone();
+        });
     return answer.join();
   }
 

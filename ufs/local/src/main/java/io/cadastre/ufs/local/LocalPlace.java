@@ -44,10 +44,8 @@ final class LocalPlace {
     private static String plain(String text) {
       Matcher escaped = ESCAPED.matcher(text);
       String bytes =
-          escaped.replaceAll(
-              found ->
-                  Matcher.quoteReplacement(
-                      String.valueOf((char) Integer.parseInt(found.group(1), 8))));
+          escaped.replaceAll(found ->
+              Matcher.quoteReplacement(String.valueOf((char) Integer.parseInt(found.group(1), 8))));
       return new String(bytes.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
     }
 

@@ -143,12 +143,11 @@ final class LocalUnderFileSystem implements UnderFileSystem {
     read("")
         .acl()
         .unreadableReason()
-        .ifPresent(
-            reason ->
-                warnings.add(
-                    "Only the owner and superusers have access to the mount, because its ACL"
-                        + " cannot be read: "
-                        + reason));
+        .ifPresent(reason ->
+            warnings.add(
+                "Only the owner and superusers have access to the mount, because its ACL"
+                    + " cannot be read: "
+                    + reason));
     // An NFS server does not know of capabilities.
     if (writable
         && !(ProcessRights.mayChown() && (ProcessRights.isRoot() || !disks.mayBeElsewhere()))) {

@@ -64,11 +64,10 @@ class WatchedTreeTest {
       assertThat(batch.gap()).isEmpty();
       batch
           .changes()
-          .forEach(
-              change -> {
-                String path = change.place().path().substring(place.path().length());
-                told.add(change.scope() + " " + path);
-              });
+          .forEach(change -> {
+            String path = change.place().path().substring(place.path().length());
+            told.add(change.scope() + " " + path);
+          });
       events.taken(batch, deadline);
     }
   }

@@ -151,13 +151,12 @@ public final class ListingCheck {
     String last = names.lastKey();
     String middle = List.copyOf(names.keySet()).get((names.size() - 1) / 2);
     return omitted("listing", names, true, () -> children(null, last))
-        .or(
-            () ->
-                omitted(
-                    "listing after '" + middle + "'",
-                    names.tailMap(middle, false),
-                    true,
-                    () -> children(middle, last)));
+        .or(() ->
+            omitted(
+                "listing after '" + middle + "'",
+                names.tailMap(middle, false),
+                true,
+                () -> children(middle, last)));
   }
 
   /** The first key, the middle one, and the first in a directory that a tree walk visits later. */
@@ -196,16 +195,15 @@ public final class ListingCheck {
     }
     return missing.stream()
         .findFirst()
-        .map(
-            key ->
-                "The mount's "
-                    + what
-                    + " omits "
-                    + missing.size()
-                    + " of "
-                    + expected.size()
-                    + " entries, such as "
-                    + bucket.uri(prefix + key));
+        .map(key ->
+            "The mount's "
+                + what
+                + " omits "
+                + missing.size()
+                + " of "
+                + expected.size()
+                + " entries, such as "
+                + bucket.uri(prefix + key));
   }
 
   /** The versions of the first keys, or of the first names, that the mount must show or report. */

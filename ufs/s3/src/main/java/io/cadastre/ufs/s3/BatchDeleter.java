@@ -136,12 +136,11 @@ final class BatchDeleter {
       List<ObjectStatus> objects, boolean conditional, StoreDeadline deadline) {
     List<ObjectIdentifier> keys =
         objects.stream()
-            .map(
-                o ->
-                    ObjectIdentifier.builder()
-                        .key(o.key())
-                        .eTag(conditional ? o.condition() : null)
-                        .build())
+            .map(o ->
+                ObjectIdentifier.builder()
+                    .key(o.key())
+                    .eTag(conditional ? o.condition() : null)
+                    .build())
             .toList();
     DeleteObjectsResponse response =
         bucket.change(
@@ -151,12 +150,11 @@ final class BatchDeleter {
             limits ->
                 bucket
                     .client()
-                    .deleteObjects(
-                        request ->
-                            request
-                                .bucket(bucket.name())
-                                .delete(delete -> delete.objects(keys).quiet(true))
-                                .overrideConfiguration(limits)));
+                    .deleteObjects(request ->
+                        request
+                            .bucket(bucket.name())
+                            .delete(delete -> delete.objects(keys).quiet(true))
+                            .overrideConfiguration(limits)));
     return response.errors().stream().filter(error -> !"NoSuchKey".equals(error.code())).toList();
   }
 
@@ -167,13 +165,12 @@ final class BatchDeleter {
   /** XML 1.0 cannot represent most control characters. */
   private static boolean fitsInXml(String key) {
     return key.codePoints()
-        .allMatch(
-            c ->
-                (c >= ' ' && c <= '\ud7ff')
-                    || (c >= '\ue000' && c <= '\ufffd')
-                    || c >= Character.MIN_SUPPLEMENTARY_CODE_POINT
-                    || c == '\t'
-                    || c == '\n'
-                    || c == '\r');
+        .allMatch(c ->
+            (c >= ' ' && c <= '\ud7ff')
+                || (c >= '\ue000' && c <= '\ufffd')
+                || c >= Character.MIN_SUPPLEMENTARY_CODE_POINT
+                || c == '\t'
+                || c == '\n'
+                || c == '\r');
   }
 }

@@ -105,11 +105,10 @@ record ChangeChecks(S3Bucket bucket, ObjectLookup lookup, RequestThreads threads
 
   private Runnable requireDirectory(String path, StoreDeadline deadline) {
     Supplier<String> check =
-        start(
-            () -> {
-              lookup.requireDirectory(path, deadline);
-              return path;
-            });
+        start(() -> {
+          lookup.requireDirectory(path, deadline);
+          return path;
+        });
     return () -> {
       String unused = check.get();
     };

@@ -352,15 +352,14 @@ final class CopyStep {
     List<Callable<ObjectStatus>> requests = new ArrayList<>();
     for (ObjectStatus object : ready) {
       Upload upload = uploads.get(object);
-      requests.add(
-          () -> {
-            if (!upload.isWhole()) {
-              complete(object, upload).ifPresent(failure -> lost.put(upload, failure));
-            } else if (upload.parts().contains(UNSTAMPED)) {
-              unstamped.add(object);
-            }
-            return object;
-          });
+      requests.add(() -> {
+        if (!upload.isWhole()) {
+          complete(object, upload).ifPresent(failure -> lost.put(upload, failure));
+        } else if (upload.parts().contains(UNSTAMPED)) {
+          unstamped.add(object);
+        }
+        return object;
+      });
     }
     List<ObjectStatus> completed = threads.first(requests, step.proceed());
     return lost.isEmpty() ? verified(page, completed, 0) : restart(lost);

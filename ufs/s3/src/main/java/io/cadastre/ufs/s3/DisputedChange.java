@@ -47,10 +47,9 @@ final class DisputedChange {
     }
     boolean others =
         there
-            .map(
-                made ->
-                    (made.contentLength() != null && made.contentLength() != 0)
-                        || !RequestStamp.of(made).value().isEmpty())
+            .map(made ->
+                (made.contentLength() != null && made.contentLength() != 0)
+                    || !RequestStamp.of(made).value().isEmpty())
             .orElse(now.file() == null);
     if (!others) {
       throw unclear(failure);

@@ -46,12 +46,11 @@ public final class MultipartCopier {
                   S3Errors.required(
                       bucket
                           .client()
-                          .createMultipartUpload(
-                              request ->
-                                  request
-                                      .bucket(bucket.name())
-                                      .key(copy.key())
-                                      .overrideConfiguration(limits))
+                          .createMultipartUpload(request ->
+                              request
+                                  .bucket(bucket.name())
+                                  .key(copy.key())
+                                  .overrideConfiguration(limits))
                           .uploadId(),
                       "UploadId"));
       ObjectStatus source = copy.source();
@@ -132,16 +131,15 @@ public final class MultipartCopier {
                 limits ->
                     bucket
                         .client()
-                        .completeMultipartUpload(
-                            request ->
-                                request
-                                    .bucket(bucket.name())
-                                    .key(upload.key())
-                                    .uploadId(upload.id())
-                                    .multipartUpload(made -> made.parts(parts))
-                                    .ifNoneMatch(ifNoneMatch)
-                                    .ifMatch(ifMatch)
-                                    .overrideConfiguration(limits))
+                        .completeMultipartUpload(request ->
+                            request
+                                .bucket(bucket.name())
+                                .key(upload.key())
+                                .uploadId(upload.id())
+                                .multipartUpload(made -> made.parts(parts))
+                                .ifNoneMatch(ifNoneMatch)
+                                .ifMatch(ifMatch)
+                                .overrideConfiguration(limits))
                         .eTag()));
   }
 
@@ -158,13 +156,12 @@ public final class MultipartCopier {
           limits ->
               bucket
                   .client()
-                  .abortMultipartUpload(
-                      request ->
-                          request
-                              .bucket(bucket.name())
-                              .key(destination)
-                              .uploadId(upload.id())
-                              .overrideConfiguration(limits)));
+                  .abortMultipartUpload(request ->
+                      request
+                          .bucket(bucket.name())
+                          .key(destination)
+                          .uploadId(upload.id())
+                          .overrideConfiguration(limits)));
     } catch (UfsException e) {
       if (e.kind() == Kind.ABSENT) {
         return;

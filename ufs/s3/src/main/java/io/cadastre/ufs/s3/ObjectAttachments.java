@@ -35,11 +35,10 @@ public final class ObjectAttachments {
   public Optional<String> tags(ObjectStatus object, StoreDeadline deadline) {
     String header =
         readTags(object.key(), deadline).stream()
-            .map(
-                tag ->
-                    SdkHttpUtils.urlEncode(tag.key())
-                        + "="
-                        + SdkHttpUtils.urlEncode(Objects.toString(tag.value(), "")))
+            .map(tag ->
+                SdkHttpUtils.urlEncode(tag.key())
+                    + "="
+                    + SdkHttpUtils.urlEncode(Objects.toString(tag.value(), "")))
             .collect(Collectors.joining("&"));
     return header.isEmpty() ? Optional.empty() : Optional.of(header);
   }
@@ -56,12 +55,11 @@ public final class ObjectAttachments {
                     limits ->
                         bucket
                             .client()
-                            .getObjectTagging(
-                                request ->
-                                    request
-                                        .bucket(bucket.name())
-                                        .key(key)
-                                        .overrideConfiguration(limits)))
+                            .getObjectTagging(request ->
+                                request
+                                    .bucket(bucket.name())
+                                    .key(key)
+                                    .overrideConfiguration(limits)))
                 .tagSet(),
         List::of);
   }
@@ -76,13 +74,12 @@ public final class ObjectAttachments {
           limits ->
               bucket
                   .client()
-                  .putObjectTagging(
-                      request ->
-                          request
-                              .bucket(bucket.name())
-                              .key(copy.key())
-                              .tagging(set -> set.tagSet(tags))
-                              .overrideConfiguration(limits)));
+                  .putObjectTagging(request ->
+                      request
+                          .bucket(bucket.name())
+                          .key(copy.key())
+                          .tagging(set -> set.tagSet(tags))
+                          .overrideConfiguration(limits)));
     }
   }
 

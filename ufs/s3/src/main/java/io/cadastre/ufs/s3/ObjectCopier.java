@@ -63,9 +63,8 @@ final class ObjectCopier implements AutoCloseable {
     String key = copy.source().key();
     return StampedObject.read(bucket, key, deadline)
         .filter(now -> now.status().fingerprint().equals(copy.source().fingerprint()))
-        .orElseThrow(
-            () ->
-                new UfsException(Kind.PRECONDITION, bucket.uri(key) + " has changed in the store"));
+        .orElseThrow(() ->
+            new UfsException(Kind.PRECONDITION, bucket.uri(key) + " has changed in the store"));
   }
 
   /** As {@link #headers(Copy, StoreDeadline)}, for a source that has just been read. */

@@ -53,17 +53,15 @@ record ObjectHeaders(Map<String, String> settings, Map<String, String> metadata,
     Map<String, String> metadata = new TreeMap<>();
     original
         .sdkHttpResponse()
-        .forEachHeader(
-            (header, values) -> {
-              String name = header.toLowerCase(Locale.ROOT);
-              String value = String.join(",", values);
-              if (name.startsWith(USER_METADATA) || CONTENT.contains(name)) {
-                metadata.put(name, value);
-              } else if (SETTINGS.contains(name)
-                  || (name.startsWith(LOCK) && !value.equals("OFF"))) {
-                settings.put(name, value);
-              }
-            });
+        .forEachHeader((header, values) -> {
+          String name = header.toLowerCase(Locale.ROOT);
+          String value = String.join(",", values);
+          if (name.startsWith(USER_METADATA) || CONTENT.contains(name)) {
+            metadata.put(name, value);
+          } else if (SETTINGS.contains(name) || (name.startsWith(LOCK) && !value.equals("OFF"))) {
+            settings.put(name, value);
+          }
+        });
     settings.remove(STORAGE_CLASS, "STANDARD");
     Instant retainUntil = original.objectLockRetainUntilDate();
     if (retainUntil != null && retainUntil.isBefore(Instant.now())) {

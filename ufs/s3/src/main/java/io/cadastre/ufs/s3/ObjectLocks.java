@@ -70,14 +70,12 @@ final class ObjectLocks {
         limits ->
             bucket
                 .client()
-                .putObjectRetention(
-                    request ->
-                        request
-                            .bucket(bucket.name())
-                            .key(key)
-                            .retention(
-                                it -> it.mode(lock.mode().name()).retainUntilDate(lock.until()))
-                            .overrideConfiguration(limits)));
+                .putObjectRetention(request ->
+                    request
+                        .bucket(bucket.name())
+                        .key(key)
+                        .retention(it -> it.mode(lock.mode().name()).retainUntilDate(lock.until()))
+                        .overrideConfiguration(limits)));
   }
 
   /** A store without Object Lock may ignore the headers of a lock. */

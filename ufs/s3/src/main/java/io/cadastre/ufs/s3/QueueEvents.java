@@ -90,12 +90,11 @@ final class QueueEvents implements StoreEvents {
     request(
         () ->
             client()
-                .getQueueAttributes(
-                    get ->
-                        get.queueUrl(queue.url())
-                            .attributeNames(
-                                QueueAttributeName.MESSAGE_RETENTION_PERIOD,
-                                QueueAttributeName.REDRIVE_POLICY))
+                .getQueueAttributes(get ->
+                    get.queueUrl(queue.url())
+                        .attributeNames(
+                            QueueAttributeName.MESSAGE_RETENTION_PERIOD,
+                            QueueAttributeName.REDRIVE_POLICY))
                 .attributes(),
         attributes -> {
           keptSeconds =
@@ -263,14 +262,13 @@ final class QueueEvents implements StoreEvents {
     request(
         () ->
             client()
-                .receiveMessage(
-                    receive ->
-                        receive
-                            .queueUrl(queue.url())
-                            .maxNumberOfMessages(MESSAGES)
-                            .messageSystemAttributeNames(MessageSystemAttributeName.SENT_TIMESTAMP)
-                            .visibilityTimeout(HIDDEN_SECONDS)
-                            .waitTimeSeconds(waitSeconds)),
+                .receiveMessage(receive ->
+                    receive
+                        .queueUrl(queue.url())
+                        .maxNumberOfMessages(MESSAGES)
+                        .messageSystemAttributeNames(MessageSystemAttributeName.SENT_TIMESTAMP)
+                        .visibilityTimeout(HIDDEN_SECONDS)
+                        .waitTimeSeconds(waitSeconds)),
         answer -> messages.addAll(answer.messages()));
     return messages;
   }

@@ -201,19 +201,18 @@ public final class S3Bucket implements ObjectStore, AutoCloseable {
 
   private ListPage list(ListQuery query, AwsRequestOverrideConfiguration limits) {
     ListPages.Taken taken = new ListPages.Taken();
-    client.listObjectsV2(
-        request ->
-            request
-                .bucket(name())
-                .prefix(orNull(query.prefix()))
-                .delimiter(orNull(query.delimiter()))
-                .startAfter(orNull(query.startAfter()))
-                .continuationToken(orNull(query.token()))
-                .maxKeys(query.maxKeys())
-                // A key may contain characters that XML cannot represent.
-                .encodingType(EncodingType.URL)
-                .overrideConfiguration(
-                    limits.toBuilder().putExecutionAttribute(ListPages.TAKEN, taken).build()));
+    client.listObjectsV2(request ->
+        request
+            .bucket(name())
+            .prefix(orNull(query.prefix()))
+            .delimiter(orNull(query.delimiter()))
+            .startAfter(orNull(query.startAfter()))
+            .continuationToken(orNull(query.token()))
+            .maxKeys(query.maxKeys())
+            // A key may contain characters that XML cannot represent.
+            .encodingType(EncodingType.URL)
+            .overrideConfiguration(
+                limits.toBuilder().putExecutionAttribute(ListPages.TAKEN, taken).build()));
     if (taken.page() == null) {
       throw SdkClientException.create("The store's response to a listing has no body");
     }
@@ -534,9 +533,8 @@ public final class S3Bucket implements ObjectStore, AutoCloseable {
         key,
         deadline,
         limits ->
-            client.deleteObject(
-                request ->
-                    request.bucket(name()).key(key).ifMatch(etag).overrideConfiguration(limits)));
+            client.deleteObject(request ->
+                request.bucket(name()).key(key).ifMatch(etag).overrideConfiguration(limits)));
   }
 
   /**
@@ -658,10 +656,9 @@ public final class S3Bucket implements ObjectStore, AutoCloseable {
       limits.putHeader("Connection", "close");
     }
     if (!deadline.retries()) {
-      limits.addPlugin(
-          client ->
-              client.overrideConfiguration(
-                  override -> override.retryStrategy(AwsRetryStrategy.doNotRetry())));
+      limits.addPlugin(client ->
+          client.overrideConfiguration(
+              override -> override.retryStrategy(AwsRetryStrategy.doNotRetry())));
     }
     return limits
         .apiCallTimeout(left)

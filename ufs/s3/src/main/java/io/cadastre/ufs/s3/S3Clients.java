@@ -101,12 +101,11 @@ public final class S3Clients {
           .credentialsProvider(S3Credentials.of(options.credentials(), profile))
           .region(Region.of(queue.region().orElseGet(() -> HostRegion.of(options))))
           .endpointOverride(queue.endpoint())
-          .overrideConfiguration(
-              override ->
-                  profile
-                      .select(override)
-                      .scheduledExecutorService(RequestTimeouts.scheduler())
-                      .retryStrategy(retries(options)))
+          .overrideConfiguration(override ->
+              profile
+                  .select(override)
+                  .scheduledExecutorService(RequestTimeouts.scheduler())
+                  .retryStrategy(retries(options)))
           .build();
     } catch (SdkException | IllegalArgumentException e) {
       throw MetadataException.invalid(
@@ -123,9 +122,8 @@ public final class S3Clients {
     options
         .caFile()
         .map(file -> TrustedCertificates.of("option " + S3Options.CA_FILE, file))
-        .or(
-            () ->
-                profile.caBundle().map(file -> TrustedCertificates.of(AwsProfiles.CA_BUNDLE, file)))
+        .or(() ->
+            profile.caBundle().map(file -> TrustedCertificates.of(AwsProfiles.CA_BUNDLE, file)))
         .ifPresent(trust -> http.tlsTrustManagersProvider(() -> new TrustManager[] {trust}));
     return http;
   }
@@ -145,16 +143,15 @@ public final class S3Clients {
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
             .serviceConfiguration(service -> service.chunkedEncodingEnabled(false))
-            .overrideConfiguration(
-                override ->
-                    payer(profile.select(override), options)
-                        .apiCallAttemptTimeout(options.requestTimeout())
-                        .scheduledExecutorService(RequestTimeouts.scheduler())
-                        .addExecutionInterceptor(meter)
-                        .addExecutionInterceptor(watch)
-                        .addExecutionInterceptor(new ListPages())
-                        .addExecutionInterceptor(new HiddenErrors())
-                        .retryStrategy(retries(options)));
+            .overrideConfiguration(override ->
+                payer(profile.select(override), options)
+                    .apiCallAttemptTimeout(options.requestTimeout())
+                    .scheduledExecutorService(RequestTimeouts.scheduler())
+                    .addExecutionInterceptor(meter)
+                    .addExecutionInterceptor(watch)
+                    .addExecutionInterceptor(new ListPages())
+                    .addExecutionInterceptor(new HiddenErrors())
+                    .retryStrategy(retries(options)));
     options.endpoint().map(S3Clients::root).ifPresent(builder::endpointOverride);
     if (options.hasAwsEndpoint()) {
       builder.crossRegionAccessEnabled(options.region().isEmpty());

@@ -321,13 +321,12 @@ public record S3Options(
   private static Optional<Boolean> bool(UfsSettings settings, String key) {
     return settings
         .option(key)
-        .map(
-            text ->
-                switch (text.toLowerCase(Locale.ROOT)) {
-                  case "true" -> true;
-                  case "false" -> false;
-                  default -> throw bad(key, text, "true or false");
-                });
+        .map(text ->
+            switch (text.toLowerCase(Locale.ROOT)) {
+              case "true" -> true;
+              case "false" -> false;
+              default -> throw bad(key, text, "true or false");
+            });
   }
 
   private static int number(UfsSettings settings, String key, int min, int max, int otherwise) {

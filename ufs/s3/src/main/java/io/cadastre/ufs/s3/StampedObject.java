@@ -19,11 +19,10 @@ public record StampedObject(ObjectStatus status, HeadObjectResponse head) {
     try {
       return bucket
           .head(key, deadline)
-          .flatMap(
-              head ->
-                  new ObjectLookup(bucket)
-                      .describe(key, S3Bucket.describe(key, head), deadline)
-                      .map(status -> new StampedObject(status, head)));
+          .flatMap(head ->
+              new ObjectLookup(bucket)
+                  .describe(key, S3Bucket.describe(key, head), deadline)
+                  .map(status -> new StampedObject(status, head)));
     } catch (UfsException e) {
       throw e.beforeChange();
     }

@@ -90,11 +90,10 @@ final class TreeMover {
         proofs.add(() -> judgeMarker(doomed.name(object), names, other, deadline));
       } else {
         boolean ours = copied.contains(object);
-        proofs.add(
-            () ->
-                hasCopy(object, counterpart, ours, doomed.at(), deadline)
-                    ? Verdict.DELETE
-                    : Verdict.KEEP);
+        proofs.add(() ->
+            hasCopy(object, counterpart, ours, doomed.at(), deadline)
+                ? Verdict.DELETE
+                : Verdict.KEEP);
       }
     }
     StoreDeadline end = StoreDeadline.afterMillis(deadline.remainingMillis() / PROOFS_PER_DEADLINE);

@@ -31,18 +31,17 @@ class AppearingDirectoryTest {
   }
 
   private void createAfterEachListing(boolean deleteBefore) {
-    server.between(
-        (request, answer) -> {
-          if (!"root/d/".equals(request.query().get("prefix"))) {
-            return answer.get();
-          }
-          if (deleteBefore) {
-            bucket.remove("root/d/f");
-          }
-          MemoryBucket.Answer listed = answer.get();
-          bucket.write("root/d/f", "text");
-          return listed;
-        });
+    server.between((request, answer) -> {
+      if (!"root/d/".equals(request.query().get("prefix"))) {
+        return answer.get();
+      }
+      if (deleteBefore) {
+        bucket.remove("root/d/f");
+      }
+      MemoryBucket.Answer listed = answer.get();
+      bucket.write("root/d/f", "text");
+      return listed;
+    });
   }
 
   private List<UfsStatus> firstPage() {

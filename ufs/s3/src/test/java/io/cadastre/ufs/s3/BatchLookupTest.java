@@ -52,12 +52,8 @@ class BatchLookupTest {
     try (UnderFileSystem store = s3.open("lake", Map.of("s3.ranges", ranges))) {
       for (List<String> paths : List.of(siblings, scattered)) {
         Map<String, UfsStatus> single = new HashMap<>();
-        paths.forEach(
-            path ->
-                store
-                    .status(path, deadline)
-                    .orThrow()
-                    .ifPresent(status -> single.put(path, status)));
+        paths.forEach(path ->
+            store.status(path, deadline).orThrow().ifPresent(status -> single.put(path, status)));
 
         assertThat(store.statuses(paths, deadline)).isNotEmpty().isEqualTo(single);
       }
@@ -69,15 +65,13 @@ class BatchLookupTest {
     IntStream.range(0, 2_500).forEach(i -> bucket.write("lake/a-" + (10_000 + i), ""));
     bucket.write("lake/a/file", "");
     // A store that lists by name has passed the directory "a" when it starts after "a-1".
-    s3.between(
-        (request, store) -> {
-          Answer answer = store.get();
-          String page = new String(answer.body(), StandardCharsets.UTF_8);
-          return request.query().getOrDefault("start-after", "").startsWith("lake/a")
-              ? Answer.of(
-                  answer.status(), page.replaceAll("<(CommonPrefixes|KeyCount)>.*</\\1>", ""))
-              : answer;
-        });
+    s3.between((request, store) -> {
+      Answer answer = store.get();
+      String page = new String(answer.body(), StandardCharsets.UTF_8);
+      return request.query().getOrDefault("start-after", "").startsWith("lake/a")
+          ? Answer.of(answer.status(), page.replaceAll("<(CommonPrefixes|KeyCount)>.*</\\1>", ""))
+          : answer;
+    });
 
     try (UnderFileSystem store = s3.open("lake", Map.of("s3.ranges", "off"))) {
       assertThat(store.statuses(List.of("a", "a-10001", "a-12400"), deadline))

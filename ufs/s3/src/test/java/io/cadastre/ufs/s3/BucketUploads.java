@@ -55,17 +55,16 @@ final class BucketUploads {
 
   Answer list(Request request) {
     StringBuilder entries = new StringBuilder();
-    uploads.forEach(
-        (id, upload) -> {
-          if (upload.key().startsWith(request.query().getOrDefault("prefix", ""))) {
-            entries.append(
-                element(
-                    "Upload",
-                    field("Key", upload.key()),
-                    field("UploadId", id),
-                    field("Initiated", BucketWire.XML_DATE.format(upload.created()))));
-          }
-        });
+    uploads.forEach((id, upload) -> {
+      if (upload.key().startsWith(request.query().getOrDefault("prefix", ""))) {
+        entries.append(
+            element(
+                "Upload",
+                field("Key", upload.key()),
+                field("UploadId", id),
+                field("Initiated", BucketWire.XML_DATE.format(upload.created()))));
+      }
+    });
     return document("ListMultipartUploadsResult", field("IsTruncated", false), entries);
   }
 

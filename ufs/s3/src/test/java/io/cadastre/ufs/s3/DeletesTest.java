@@ -58,13 +58,12 @@ class DeletesTest {
   void aMarkerWhoseResponseWasLostDoesNotFailADelete() {
     write("d/f");
     AtomicInteger writes = new AtomicInteger();
-    server.between(
-        (request, answer) ->
-            request.method().equals("PUT")
-                    && writes.incrementAndGet() == 1
-                    && answer.get().status() == 200
-                ? MemoryBucket.Answer.error(503, "ServiceUnavailable")
-                : answer.get());
+    server.between((request, answer) ->
+        request.method().equals("PUT")
+                && writes.incrementAndGet() == 1
+                && answer.get().status() == 200
+            ? MemoryBucket.Answer.error(503, "ServiceUnavailable")
+            : answer.get());
     store.delete("d/f", null, soon());
     assertThat(writes).hasValue(2);
     assertThat(bucket.contents("root/").keySet()).containsExactly("root/d/");

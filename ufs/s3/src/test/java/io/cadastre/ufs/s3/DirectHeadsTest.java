@@ -64,11 +64,10 @@ class DirectHeadsTest {
   private void respond(int times, UnaryOperator<Answer> change) {
     requests.clear();
     AtomicInteger left = new AtomicInteger(times);
-    server.between(
-        (request, store) -> {
-          requests.add(request);
-          return left.getAndDecrement() > 0 ? change.apply(store.get()) : store.get();
-        });
+    server.between((request, store) -> {
+      requests.add(request);
+      return left.getAndDecrement() > 0 ? change.apply(store.get()) : store.get();
+    });
   }
 
   /** A bucket whose next HEAD for a status is direct. */

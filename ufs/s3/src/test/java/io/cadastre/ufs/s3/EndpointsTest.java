@@ -69,11 +69,10 @@ class EndpointsTest {
   void throttlingForLongDoesNotEndRetries() throws Exception {
     int lookups = 160;
     Map<String, Integer> asked = new ConcurrentHashMap<>();
-    server.between(
-        (request, store) ->
-            asked.merge(request.query().get("prefix"), 1, Integer::sum) <= 2
-                ? Answer.error(503, "SlowDown")
-                : store.get());
+    server.between((request, store) ->
+        asked.merge(request.query().get("prefix"), 1, Integer::sum) <= 2
+            ? Answer.error(503, "SlowDown")
+            : store.get());
     ExecutorService threads = Executors.newFixedThreadPool(40);
     try (UnderFileSystem store = server.open("root", Map.of("s3.retries.max", "3"))) {
       List<Callable<StoreLookup>> calls = new ArrayList<>();
@@ -253,13 +252,12 @@ class EndpointsTest {
   void aProfileIsReadAgainWhenItsFileHasChanged() throws Exception {
     Path file = directory.resolve("credentials");
     List<String> signed = Collections.synchronizedList(new ArrayList<>());
-    server.between(
-        (request, store) -> {
-          String key =
-              request.headers().get("authorization").replaceAll(".*Credential=(\\w+)/.*", "$1");
-          signed.add(key);
-          return key.equals("OLD") ? Answer.error(403, "InvalidAccessKeyId") : store.get();
-        });
+    server.between((request, store) -> {
+      String key =
+          request.headers().get("authorization").replaceAll(".*Credential=(\\w+)/.*", "$1");
+      signed.add(key);
+      return key.equals("OLD") ? Answer.error(403, "InvalidAccessKeyId") : store.get();
+    });
     Files.writeString(file, profile("OLD"));
     System.setProperty("aws.sharedCredentialsFile", file.toString());
     Map<String, String> options =
@@ -349,13 +347,12 @@ class EndpointsTest {
     "tx0123456789abcdef01234-0065a4f1c2, false"
   })
   void onlyOnCephTheEtagIdentifiesContents(String requestId, boolean isCeph) {
-    server.between(
-        (request, store) -> {
-          Answer answer = store.get();
-          Map<String, String> headers = new HashMap<>(answer.headers());
-          headers.put("x-amz-request-id", requestId);
-          return new Answer(answer.status(), headers, answer.body());
-        });
+    server.between((request, store) -> {
+      Answer answer = store.get();
+      Map<String, String> headers = new HashMap<>(answer.headers());
+      headers.put("x-amz-request-id", requestId);
+      return new Answer(answer.status(), headers, answer.body());
+    });
     server.bucket.write("root/empty", "");
     server.bucket.write("root/f", "x");
     try (UnderFileSystem store = S3Server.open("root", S3Server.options(server.endpoint()));

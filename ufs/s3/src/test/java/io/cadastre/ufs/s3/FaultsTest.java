@@ -244,14 +244,13 @@ class FaultsTest {
     server.objects.write(S3Server.BUCKET, "root/d/a", 1);
     server.objects.write(S3Server.BUCKET, "root/d/z", 20);
     proxy
-        .on(
-            request -> {
-              if (request.method().equals("GET")
-                  && server.objects.keys(S3Server.BUCKET).contains("root/e/z")) {
-                server.objects.write(S3Server.BUCKET, "root/d/z", 30);
-              }
-              return false;
-            })
+        .on(request -> {
+          if (request.method().equals("GET")
+              && server.objects.keys(S3Server.BUCKET).contains("root/e/z")) {
+            server.objects.write(S3Server.BUCKET, "root/d/z", 30);
+          }
+          return false;
+        })
         .busy();
     store.rename("d", "e", null, soon());
     assertThat(server.objects.keys(S3Server.BUCKET))

@@ -44,11 +44,10 @@ class FileOutcomesTest {
 
   /** The first so many uploads are carried out, and nobody hears of it. */
   private void loseAnswers(int first) {
-    server.between(
-        (request, store) -> {
-          Answer answer = store.get();
-          return request.method().equals("PUT") && puts.incrementAndGet() <= first ? null : answer;
-        });
+    server.between((request, store) -> {
+      Answer answer = store.get();
+      return request.method().equals("PUT") && puts.incrementAndGet() <= first ? null : answer;
+    });
   }
 
   @Test

@@ -51,10 +51,8 @@ public final class GoogleBucket implements MemoryS3.Between {
   private String generation(String key) {
     return bucket
         .object(key)
-        .map(
-            object ->
-                object.modified().getEpochSecond()
-                    + Integer.toUnsignedString(object.etag().hashCode()))
+        .map(object ->
+            object.modified().getEpochSecond() + Integer.toUnsignedString(object.etag().hashCode()))
         .orElse("1");
   }
 
@@ -91,9 +89,8 @@ public final class GoogleBucket implements MemoryS3.Between {
     String page =
         NAME.matcher(
                 OBJECT.matcher(new String(plain.body(), UTF_8)).replaceAll(this::withGeneration))
-            .replaceAll(
-                name ->
-                    Matcher.quoteReplacement(name.group().replace("/", "%2F").replace("+", "%20")))
+            .replaceAll(name ->
+                Matcher.quoteReplacement(name.group().replace("/", "%2F").replace("+", "%20")))
             .replace(
                 "<ListBucketResult>",
                 "<?xml version='1.0' encoding='UTF-8'?>"

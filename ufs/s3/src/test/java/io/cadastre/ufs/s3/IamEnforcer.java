@@ -160,12 +160,11 @@ final class IamEnforcer implements MemoryS3.Between {
             "x-amz-tagging", "s3:PutObjectTagging",
             "x-amz-object-lock-mode", "s3:PutObjectRetention",
             "x-amz-object-lock-legal-hold", "s3:PutObjectLegalHold")
-        .forEach(
-            (header, action) -> {
-              if (request.header(header) != null) {
-                all.add(new Access(action, object));
-              }
-            });
+        .forEach((header, action) -> {
+          if (request.header(header) != null) {
+            all.add(new Access(action, object));
+          }
+        });
     if (request.header(StoredAttributes.KMS_KEY) != null) {
       all.add(new Access("kms:GenerateDataKey", request.header(StoredAttributes.KMS_KEY)));
     }

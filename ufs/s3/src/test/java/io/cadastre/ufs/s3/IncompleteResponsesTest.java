@@ -124,20 +124,18 @@ class IncompleteResponsesTest {
 
     assertThat(bucket.contents("")).containsOnlyKeys("root/e/g", "root/e/h");
     assertThat(bucket.objects("").values())
-        .allSatisfy(
-            copy -> {
-              assertThat(copy.text()).isEqualTo("contents");
-              assertThat(copy.attributes().headers()).containsEntry("content-encoding", "gzip");
-            });
+        .allSatisfy(copy -> {
+          assertThat(copy.text()).isEqualTo("contents");
+          assertThat(copy.attributes().headers()).containsEntry("content-encoding", "gzip");
+        });
   }
 
   @Test
   void aHeadAndAListingOfTwoVersionsAreNotCombined() {
-    changeHeads(
-        headers -> {
-          headers.remove("content-length");
-          bucket.write("root/d/f", "replaced");
-        });
+    changeHeads(headers -> {
+      headers.remove("content-length");
+      bucket.write("root/d/f", "replaced");
+    });
 
     assertThatThrownBy(() -> store.isHalfRenamed("d/f", "d/g", soon()))
         .hasMessageContaining("changed while it was being read");
@@ -156,11 +154,8 @@ class IncompleteResponsesTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "<html><body>Please log in</body></html>"})
   void aBatchWithoutAResultHasDeletedNothing(String body) {
-    server.between(
-        (request, real) ->
-            request.operation() == BucketOperation.DELETE_OBJECTS
-                ? Answer.of(200, body)
-                : real.get());
+    server.between((request, real) ->
+        request.operation() == BucketOperation.DELETE_OBJECTS ? Answer.of(200, body) : real.get());
 
     store.deleteRecursive("d", soon());
 
@@ -169,11 +164,10 @@ class IncompleteResponsesTest {
 
   @Test
   void aWebPageDoesNotConfirmADelete() {
-    server.between(
-        (request, real) ->
-            request.operation() == BucketOperation.DELETE_OBJECT
-                ? Answer.of(200, "<!DOCTYPE html><HTML>Please log in</HTML>")
-                : real.get());
+    server.between((request, real) ->
+        request.operation() == BucketOperation.DELETE_OBJECT
+            ? Answer.of(200, "<!DOCTYPE html><HTML>Please log in</HTML>")
+            : real.get());
 
     assertThatThrownBy(() -> store.delete("d/f", null, soon())).isInstanceOf(UfsException.class);
   }
@@ -192,17 +186,16 @@ class IncompleteResponsesTest {
 
   @Test
   void withoutEtagsAnotherObjectOfTheSameSizeIsNotTakenForTheCopy() {
-    server.between(
-        (request, real) -> {
-          Answer answer = changed(request.method(), real.get(), Head.WITHOUT_ETAG::change);
-          if (request.operation() == BucketOperation.COMPLETE_UPLOAD) {
-            bucket.write("root/d/h", "stranger");
-          }
-          return request.operation() == BucketOperation.COMPLETE_UPLOAD
-                  || request.operation() == BucketOperation.LIST_OBJECTS
-              ? Answer.of(200, new String(answer.body(), UTF_8).replaceAll("<ETag>.*?</ETag>", ""))
-              : answer;
-        });
+    server.between((request, real) -> {
+      Answer answer = changed(request.method(), real.get(), Head.WITHOUT_ETAG::change);
+      if (request.operation() == BucketOperation.COMPLETE_UPLOAD) {
+        bucket.write("root/d/h", "stranger");
+      }
+      return request.operation() == BucketOperation.COMPLETE_UPLOAD
+              || request.operation() == BucketOperation.LIST_OBJECTS
+          ? Answer.of(200, new String(answer.body(), UTF_8).replaceAll("<ETag>.*?</ETag>", ""))
+          : answer;
+    });
 
     assertThatThrownBy(() -> store.rename("d/f", "d/h", null, soon()))
         .hasMessageContaining("was overwritten by another program");

@@ -277,14 +277,13 @@ class OddKeysTest {
       assertOutOfOrder(() -> list(sorted, "d", null));
       // Begun behind a name, such a store would leave out what sorts elsewhere.
       assertOutOfOrder(() -> list(sorted, "d", "\ue000"));
-      assertOutOfOrder(
-          () -> {
-            try (UfsFlatListing listing = sorted.listFlat("d", null, "\ue0009", soon())) {
-              while (!listing.next(soon()).last()) {
-                continue;
-              }
-            }
-          });
+      assertOutOfOrder(() -> {
+        try (UfsFlatListing listing = sorted.listFlat("d", null, "\ue0009", soon())) {
+          while (!listing.next(soon()).last()) {
+            continue;
+          }
+        }
+      });
       // What comes in one page is whole in any order.
       assertThat(list(sorted, "", null).entries()).hasSize(3);
       assertThat(list(sorted, "e", null).entries().stream().map(UfsStatus::name))

@@ -162,11 +162,10 @@ class OutcomesTest {
                   done ? changes : fault != Fault.DOUBLED && (changes || believed.equals("on"));
               Trial trial = new Trial(change, request, fault, done);
               if (differs) {
-                trials.add(
-                    () -> {
-                      run(bucket, store, trial);
-                      return null;
-                    });
+                trials.add(() -> {
+                  run(bucket, store, trial);
+                  return null;
+                });
               }
             }
           }
@@ -230,21 +229,20 @@ class OutcomesTest {
       UfsException failure,
       String told) {
     Change change = trial.change();
-    before.forEach(
-        (path, text) -> {
-          boolean moved =
-              change.source != null
-                  && change.destination != null
-                  && (path.equals(change.source) || path.startsWith(change.source + "/"))
-                  && text.equals(
-                      after.get(change.destination + path.substring(change.source.length())));
-          if (!path.endsWith("/")
-              && !text.equals(after.get(path))
-              && !moved
-              && !change.mayDelete(path)) {
-            lies.add("LOST " + path + ": " + told);
-          }
-        });
+    before.forEach((path, text) -> {
+      boolean moved =
+          change.source != null
+              && change.destination != null
+              && (path.equals(change.source) || path.startsWith(change.source + "/"))
+              && text.equals(
+                  after.get(change.destination + path.substring(change.source.length())));
+      if (!path.endsWith("/")
+          && !text.equals(after.get(path))
+          && !moved
+          && !change.mayDelete(path)) {
+        lies.add("LOST " + path + ": " + told);
+      }
+    });
     if (failure != null && failure.kind().changedNothing() && !after.equals(before)) {
       lies.add("CHANGED: " + told);
     }
@@ -275,18 +273,15 @@ class OutcomesTest {
     NavigableMap<String, String> visible = new TreeMap<>();
     bucket
         .contents(prefix)
-        .forEach(
-            (key, text) -> {
-              String path = key.substring(prefix.length());
-              for (int slash = path.indexOf('/');
-                  slash >= 0;
-                  slash = path.indexOf('/', slash + 1)) {
-                visible.put(path.substring(0, slash + 1), "");
-              }
-              if (!path.isEmpty() && !path.endsWith("/")) {
-                visible.put(path, text);
-              }
-            });
+        .forEach((key, text) -> {
+          String path = key.substring(prefix.length());
+          for (int slash = path.indexOf('/'); slash >= 0; slash = path.indexOf('/', slash + 1)) {
+            visible.put(path.substring(0, slash + 1), "");
+          }
+          if (!path.isEmpty() && !path.endsWith("/")) {
+            visible.put(path, text);
+          }
+        });
     return visible;
   }
 }

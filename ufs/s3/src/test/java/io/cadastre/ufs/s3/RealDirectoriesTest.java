@@ -225,12 +225,11 @@ class RealDirectoriesTest {
   void aCheckOnlyWarnsOfNamesWhoseListingIsRefused() {
     // Ozone repeats one of two names that sort differently in UTF-8 and UTF-16.
     String entry = "<Contents><Key>[^<]*%EF%BD%9E</Key>.*?</Contents>";
-    s3.between(
-        (request, plain) -> {
-          Answer answer = plain.get();
-          String body = new String(answer.body(), UTF_8).replaceAll(entry, "$0$0");
-          return new Answer(answer.status(), answer.headers(), body.getBytes(UTF_8));
-        });
+    s3.between((request, plain) -> {
+      Answer answer = plain.get();
+      String body = new String(answer.body(), UTF_8).replaceAll(entry, "$0$0");
+      return new Answer(answer.status(), answer.headers(), body.getBytes(UTF_8));
+    });
     Checked checked = Checked.of("s3://bucket", s3.options(), Checked.run(true));
     assertThat(checked.failed()).as("%s", checked).isEmpty();
     assertThat(checked.get("key order").detail()).contains("U+FFFF");

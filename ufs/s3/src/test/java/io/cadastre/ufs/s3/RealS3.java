@@ -240,14 +240,12 @@ public enum RealS3 {
   public static List<RealS3> selected() {
     return Stream.of(System.getProperty("cadastre.stores", "minio").split(","))
         .filter(name -> !name.isEmpty())
-        .map(
-            name ->
-                named(name)
-                    .orElseThrow(
-                        () ->
-                            new IllegalArgumentException(
-                                "cadastre.stores: '%s' is not one of %s"
-                                    .formatted(name, Arrays.toString(values())))))
+        .map(name ->
+            named(name)
+                .orElseThrow(() ->
+                    new IllegalArgumentException(
+                        "cadastre.stores: '%s' is not one of %s"
+                            .formatted(name, Arrays.toString(values())))))
         .toList();
   }
 

@@ -140,13 +140,12 @@ class RealUnderFileSystemTest extends AbstractUnderFileSystemTest {
   @Test
   void aRenameDoesNotDecodeAPercentSign() {
     List.of("xA", "x%41", "y%3A", "100%")
-        .forEach(
-            name ->
-                server
-                    .client()
-                    .putObject(
-                        r -> r.bucket(bucket).key("some/root/" + name),
-                        RequestBody.fromString("%-4s".formatted(name))));
+        .forEach(name ->
+            server
+                .client()
+                .putObject(
+                    r -> r.bucket(bucket).key("some/root/" + name),
+                    RequestBody.fromString("%-4s".formatted(name))));
     for (String name : List.of("x%41", "y%3A", "100%")) {
       store().rename(name, "new-" + name, null, soon());
       assertThat(

@@ -56,14 +56,13 @@ class RegionAndAclTest {
   }
 
   private void requireRegion(String required) {
-    server.between(
-        (request, store) -> {
-          String region = request.header("authorization").split("/", -1)[2];
-          regions.add(region);
-          return region.equals(required)
-              ? store.get()
-              : Answer.error(400, "AuthorizationHeaderMalformed");
-        });
+    server.between((request, store) -> {
+      String region = request.header("authorization").split("/", -1)[2];
+      regions.add(region);
+      return region.equals(required)
+          ? store.get()
+          : Answer.error(400, "AuthorizationHeaderMalformed");
+    });
   }
 
   private void backUp(String name) {
@@ -149,10 +148,8 @@ class RegionAndAclTest {
 
     assertThat(server.bucket.objects(""))
         .containsKeys("backup", "root/new/", "root/e/small", "root/moved")
-        .allSatisfy(
-            (key, object) ->
-                assertThat(object.attributes().headers())
-                    .containsEntry(StoredAttributes.ACL, OWNER));
+        .allSatisfy((key, object) ->
+            assertThat(object.attributes().headers()).containsEntry(StoredAttributes.ACL, OWNER));
   }
 
   @Test
@@ -163,9 +160,8 @@ class RegionAndAclTest {
         .hasMessageContainingAll("s3:PutObject", "s3.encryption", "s3.acl=" + OWNER);
     options.put("s3.acl", "public-read");
     assertThatThrownBy(() -> makeDirectory("a")).hasMessageContaining("s3:PutObjectAcl");
-    server.between(
-        (request, store) ->
-            request.changes() ? Answer.error(400, "AccessControlListNotSupported") : store.get());
+    server.between((request, store) ->
+        request.changes() ? Answer.error(400, "AccessControlListNotSupported") : store.get());
     assertThatThrownBy(() -> makeDirectory("a")).hasMessageContaining("remove the option s3.acl");
     options.put("s3.acl", "owner");
     assertThatThrownBy(() -> makeDirectory("a"))

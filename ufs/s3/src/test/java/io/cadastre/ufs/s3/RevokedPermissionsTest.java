@@ -110,11 +110,10 @@ class RevokedPermissionsTest {
                       AwsBasicCredentials.create(S3Server.KEY_ID, S3Server.SECRET)))
               .build()) {
         Credentials session =
-            sts.assumeRole(
-                    role ->
-                        role.roleArn("arn:aws:iam::0:role/any")
-                            .roleSessionName("test")
-                            .policy(policy.toString()))
+            sts.assumeRole(role ->
+                    role.roleArn("arn:aws:iam::0:role/any")
+                        .roleSessionName("test")
+                        .policy(policy.toString()))
                 .credentials();
         Map<String, String> options = server.options();
         options.put("s3.access.key.id", session.accessKeyId());
@@ -213,10 +212,8 @@ class RevokedPermissionsTest {
       String bucket = server.newBucket();
       server
           .client()
-          .putBucketVersioning(
-              put ->
-                  put.bucket(bucket)
-                      .versioningConfiguration(versions -> versions.status("Enabled")));
+          .putBucketVersioning(put ->
+              put.bucket(bucket).versioningConfiguration(versions -> versions.status("Enabled")));
       String uri = "s3://" + bucket + "/lake";
       Checked privileged = Checked.of(uri, server.options(), Checked.run(true));
       assertThat(privileged.get("cleanup").status())
@@ -244,16 +241,13 @@ class RevokedPermissionsTest {
           .createBucket(create -> create.bucket("retained").objectLockEnabledForBucket(true));
       server
           .client()
-          .putObjectLockConfiguration(
-              put ->
-                  put.bucket("retained")
-                      .objectLockConfiguration(
-                          lock ->
-                              lock.objectLockEnabled("Enabled")
-                                  .rule(
-                                      rule ->
-                                          rule.defaultRetention(
-                                              retention -> retention.mode("COMPLIANCE").days(1)))));
+          .putObjectLockConfiguration(put ->
+              put.bucket("retained")
+                  .objectLockConfiguration(lock ->
+                      lock.objectLockEnabled("Enabled")
+                          .rule(rule ->
+                              rule.defaultRetention(
+                                  retention -> retention.mode("COMPLIANCE").days(1)))));
       Checked checked = Checked.of("s3://retained", server.options(), Checked.run(true));
       assertThat(checked.get("s3:PutObject").detail()).contains("default retention");
       assertThat(server.client().listObjectVersions(list -> list.bucket("retained")).versions())

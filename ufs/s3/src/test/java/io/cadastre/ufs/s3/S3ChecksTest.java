@@ -98,11 +98,10 @@ class S3ChecksTest {
   void byDefaultItOnlyReadsAndSendsFewRequestsToAHugeBucket() {
     fill(15_000);
     List<Request> requests = new CopyOnWriteArrayList<>();
-    server.between(
-        (request, store) -> {
-          requests.add(request);
-          return store.get();
-        });
+    server.between((request, store) -> {
+      requests.add(request);
+      return store.get();
+    });
     Checked checked = check(false);
     assertThat(checked.failed()).as("%s", checked).isEmpty();
     assertThat(checked.get("listing").detail()).endsWith("(keys: 3000)");
@@ -130,15 +129,14 @@ class S3ChecksTest {
     more.put("s3.events.secret", "file:/not/read/by/the/store");
     assertThat(check(false).with(Status.OK)).contains("replicas");
 
-    server.between(
-        (request, store) -> {
-          Answer answer = store.get();
-          Map<String, String> headers = new HashMap<>(answer.headers());
-          if (request.key().equals("lake/logs/2")) {
-            headers.put("x-amz-replication-status", "REPLICA");
-          }
-          return new Answer(answer.status(), headers, answer.body());
-        });
+    server.between((request, store) -> {
+      Answer answer = store.get();
+      Map<String, String> headers = new HashMap<>(answer.headers());
+      if (request.key().equals("lake/logs/2")) {
+        headers.put("x-amz-replication-status", "REPLICA");
+      }
+      return new Answer(answer.status(), headers, answer.body());
+    });
     Checked checked = check(false);
     assertThat(checked.with(Status.WARNING)).contains("replicas");
     assertThat(checked.get("replicas").detail()).startsWith(URI + "/logs/2 is a replica");
@@ -165,18 +163,17 @@ class S3ChecksTest {
   void aListingThatSkipsKeysFails() {
     fill(20);
     // Only the mount's own listings have a page size.
-    server.between(
-        (request, store) -> {
-          Answer answer = store.get();
-          return request.query().containsKey("max-keys")
-                  && request.operation() == BucketOperation.LIST_OBJECTS
-              ? Answer.of(
-                  200,
-                  new String(answer.body(), StandardCharsets.UTF_8)
-                      .replaceAll(
-                          "<Contents><Key>lake/logs/8<.*?</Contents>|<KeyCount>.*?</KeyCount>", ""))
-              : answer;
-        });
+    server.between((request, store) -> {
+      Answer answer = store.get();
+      return request.query().containsKey("max-keys")
+              && request.operation() == BucketOperation.LIST_OBJECTS
+          ? Answer.of(
+              200,
+              new String(answer.body(), StandardCharsets.UTF_8)
+                  .replaceAll(
+                      "<Contents><Key>lake/logs/8<.*?</Contents>|<KeyCount>.*?</KeyCount>", ""))
+          : answer;
+    });
     Finding listing = check(false).get("listing");
     assertThat(listing.status()).isEqualTo(Status.FAILED);
     assertThat(listing.remedy()).startsWith("Set s3.ranges=off");
@@ -189,18 +186,17 @@ class S3ChecksTest {
   void anotherProgramsWritesAreNoFault(int period) {
     fill(20);
     AtomicInteger requests = new AtomicInteger();
-    server.between(
-        (request, store) -> {
-          int count = requests.incrementAndGet();
-          server.bucket.remove("lake/rolling-" + (count - 1) + "/f");
-          server.bucket.write("lake/rolling-" + count + "/f", "");
-          if (count % period == 0) {
-            server.bucket.remove("lake/logs/flapping");
-          } else {
-            server.bucket.write("lake/logs/flapping", "version " + count);
-          }
-          return store.get();
-        });
+    server.between((request, store) -> {
+      int count = requests.incrementAndGet();
+      server.bucket.remove("lake/rolling-" + (count - 1) + "/f");
+      server.bucket.write("lake/rolling-" + count + "/f", "");
+      if (count % period == 0) {
+        server.bucket.remove("lake/logs/flapping");
+      } else {
+        server.bucket.write("lake/logs/flapping", "version " + count);
+      }
+      return store.get();
+    });
     assertThat(check(false).get("listing").status()).isEqualTo(Status.OK);
   }
 
@@ -238,23 +234,20 @@ class S3ChecksTest {
       server.close();
       server = new MemoryS3(new MemoryBucket(false, 404));
     }
-    server.between(
-        (request, store) -> {
-          boolean conditional =
-              request.header("if-match") != null || request.header("if-none-match") != null;
-          if (conditional && endpoint.equals("lacks")) {
-            return Answer.error(501, "NotImplemented");
-          }
-          if (conditional
-              && endpoint.equals("refuses deletes")
-              && request.method().equals("DELETE")) {
-            return Answer.error(412, "PreconditionFailed");
-          }
-          return endpoint.equals("ignores on copies")
-                  && request.operation() == BucketOperation.COPY_OBJECT
-              ? server.bucket.answer(without(request, "if-match", "if-none-match"))
-              : store.get();
-        });
+    server.between((request, store) -> {
+      boolean conditional =
+          request.header("if-match") != null || request.header("if-none-match") != null;
+      if (conditional && endpoint.equals("lacks")) {
+        return Answer.error(501, "NotImplemented");
+      }
+      if (conditional && endpoint.equals("refuses deletes") && request.method().equals("DELETE")) {
+        return Answer.error(412, "PreconditionFailed");
+      }
+      return endpoint.equals("ignores on copies")
+              && request.operation() == BucketOperation.COPY_OBJECT
+          ? server.bucket.answer(without(request, "if-match", "if-none-match"))
+          : store.get();
+    });
     more.put("s3.conditions", option);
     Finding conditions = check(true).get("conditions");
     assertThat(server.bucket.contents("")).isEmpty();
@@ -265,13 +258,12 @@ class S3ChecksTest {
   @Test
   void theLateListingsOfSwiftAreAWarning() {
     assertThat(check(false).with(Status.WARNING)).doesNotContain("consistency");
-    server.between(
-        (request, store) -> {
-          Answer answer = store.get();
-          Map<String, String> headers = new HashMap<>(answer.headers());
-          headers.put("x-trans-id", "tx1");
-          return new Answer(answer.status(), headers, answer.body());
-        });
+    server.between((request, store) -> {
+      Answer answer = store.get();
+      Map<String, String> headers = new HashMap<>(answer.headers());
+      headers.put("x-trans-id", "tx1");
+      return new Answer(answer.status(), headers, answer.body());
+    });
 
     assertThat(check(false).with(Status.WARNING)).contains("consistency");
   }
@@ -289,20 +281,18 @@ class S3ChecksTest {
   @Test
   void aStoreThatHidesWhetherAKeyIsMissingFails() {
     fill(1);
-    server.between(
-        (request, store) -> {
-          Answer answer = store.get();
-          return answer.status() == 404 ? Answer.of(403, "") : answer;
-        });
+    server.between((request, store) -> {
+      Answer answer = store.get();
+      return answer.status() == 404 ? Answer.of(403, "") : answer;
+    });
     assertThat(check(false).get("s3:GetObject").remedy()).contains("without a condition");
   }
 
   @Test
   void aWrongRegionIsCorrected() {
     Answer moved = Answer.error(301, "PermanentRedirect");
-    server.between(
-        (request, store) ->
-            new Answer(301, Map.of("x-amz-bucket-region", "eu-north-1"), moved.body()));
+    server.between((request, store) ->
+        new Answer(301, Map.of("x-amz-bucket-region", "eu-north-1"), moved.body()));
     Checked checked = check(true);
     assertThat(checked.failed()).containsExactly("region");
     assertThat(checked.get("region").remedy()).isEqualTo("Set s3.region=eu-north-1");
@@ -322,11 +312,10 @@ class S3ChecksTest {
   @Test
   void aStoreThatHangsFails() {
     Semaphore never = new Semaphore(0);
-    server.between(
-        (request, store) -> {
-          never.acquireUninterruptibly();
-          return null;
-        });
+    server.between((request, store) -> {
+      never.acquireUninterruptibly();
+      return null;
+    });
     Checked checked = check(Checked.run(true, Duration.ofMillis(300), InstantSource.system()));
     never.release(100);
     assertThat(checked.findings()).containsOnlyKeys("connection", "other checks");
@@ -336,14 +325,13 @@ class S3ChecksTest {
   @Test
   void aQueueWithARedrivePolicyIsNotRead() {
     List<String> targets = new CopyOnWriteArrayList<>();
-    server.between(
-        (request, store) -> {
-          if (request.header("x-amz-target") == null) {
-            return store.get();
-          }
-          targets.add(request.header("x-amz-target"));
-          return Answer.of(200, "{\"Attributes\":{\"RedrivePolicy\":\"{}\"}}");
-        });
+    server.between((request, store) -> {
+      if (request.header("x-amz-target") == null) {
+        return store.get();
+      }
+      targets.add(request.header("x-amz-target"));
+      return Answer.of(200, "{\"Attributes\":{\"RedrivePolicy\":\"{}\"}}");
+    });
     more.put("s3.events.queue", server.endpoint() + "/0/events");
     assertThat(check(false).get("events").status()).isEqualTo(Status.WARNING);
     assertThat(targets).containsOnly("AmazonSQS.GetQueueAttributes");
@@ -351,11 +339,10 @@ class S3ChecksTest {
 
   @Test
   void itCleansUpAfterAFailureInTheMiddle() {
-    server.between(
-        (request, store) ->
-            request.operation() == BucketOperation.COMPLETE_UPLOAD
-                ? Answer.error(500, "InternalError")
-                : store.get());
+    server.between((request, store) ->
+        request.operation() == BucketOperation.COMPLETE_UPLOAD
+            ? Answer.error(500, "InternalError")
+            : store.get());
     more.put("s3.retries.max", "0");
     Checked checked = check(true);
     assertThat(checked.failed()).contains("conditions").doesNotContain("cleanup");
@@ -366,22 +353,20 @@ class S3ChecksTest {
   @ParameterizedTest
   @CsvSource({"x-amz-copy-source-if-match", "x-amz-copy-source-range"})
   void aPartIsCopiedWithTheHeadersOfARename(String unsupported) {
-    server.between(
-        (request, store) ->
-            request.operation() == BucketOperation.COPY_PART && request.header(unsupported) != null
-                ? Answer.error(501, "NotImplemented")
-                : store.get());
+    server.between((request, store) ->
+        request.operation() == BucketOperation.COPY_PART && request.header(unsupported) != null
+            ? Answer.error(501, "NotImplemented")
+            : store.get());
 
     assertThat(check(true).get("part copy").status()).isEqualTo(Status.WARNING);
   }
 
   @Test
   void anEndpointThatCopiesNoPartOfASmallObjectPasses() {
-    server.between(
-        (request, store) ->
-            request.operation() == BucketOperation.COPY_PART
-                ? Answer.error(400, "InvalidRequest")
-                : store.get());
+    server.between((request, store) ->
+        request.operation() == BucketOperation.COPY_PART
+            ? Answer.error(400, "InvalidRequest")
+            : store.get());
 
     assertThat(check(true).get("part copy").status()).isEqualTo(Status.SKIPPED);
   }
@@ -389,14 +374,13 @@ class S3ChecksTest {
   @Test
   void aListingWithoutEtagsIsAWarning() {
     fill(1);
-    server.between(
-        (request, store) -> {
-          Answer answer = store.get();
-          String body = new String(answer.body(), StandardCharsets.UTF_8);
-          return request.operation() == BucketOperation.LIST_OBJECTS
-              ? Answer.of(200, body.replaceAll("<ETag>.*?</ETag>", ""))
-              : answer;
-        });
+    server.between((request, store) -> {
+      Answer answer = store.get();
+      String body = new String(answer.body(), StandardCharsets.UTF_8);
+      return request.operation() == BucketOperation.LIST_OBJECTS
+          ? Answer.of(200, body.replaceAll("<ETag>.*?</ETag>", ""))
+          : answer;
+    });
 
     assertThat(check(false).get("listing").detail()).contains("lake/logs/0 without an ETag");
   }

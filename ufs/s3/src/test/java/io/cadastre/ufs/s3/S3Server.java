@@ -127,9 +127,8 @@ public final class S3Server implements AutoCloseable {
         // Ceph 16 refuses the SDK's checksum trailers, and its empty chunked bodies.
         .serviceConfiguration(service -> service.chunkedEncodingEnabled(false))
         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
-        .overrideConfiguration(
-            settings ->
-                settings.putAdvancedOption(SdkAdvancedClientOption.USER_AGENT_PREFIX, "fixture"))
+        .overrideConfiguration(settings ->
+            settings.putAdvancedOption(SdkAdvancedClientOption.USER_AGENT_PREFIX, "fixture"))
         .region(Region.US_EAST_1)
         .httpClientBuilder(Apache5HttpClient.builder())
         .credentialsProvider(

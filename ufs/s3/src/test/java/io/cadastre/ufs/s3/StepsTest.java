@@ -184,11 +184,10 @@ class StepsTest {
     store.close();
     store = s3.open("", Map.of("s3.single.copy.max", "5MB"));
     AtomicInteger parts = new AtomicInteger();
-    s3.between(
-        (request, bucket) -> {
-          parts.addAndGet(request.query().containsKey("partNumber") ? 1 : 0);
-          return bucket.get();
-        });
+    s3.between((request, bucket) -> {
+      parts.addAndGet(request.query().containsKey("partNumber") ? 1 : 0);
+      return bucket.get();
+    });
     return parts;
   }
 
@@ -303,11 +302,10 @@ class StepsTest {
   void anUploadThatIsAlwaysLostIsNotRestartedForever() {
     copyInPartsOfFiveMegabytes();
     bucket.write("from/large", "x".repeat(6_000_000));
-    s3.between(
-        (request, bucket) ->
-            request.operation() == BucketOperation.COMPLETE_UPLOAD
-                ? Answer.error(404, "NoSuchUpload")
-                : bucket.get());
+    s3.between((request, bucket) ->
+        request.operation() == BucketOperation.COMPLETE_UPLOAD
+            ? Answer.error(404, "NoSuchUpload")
+            : bucket.get());
 
     assertThat(catchThrowableOfType(UfsException.class, () -> finish(Action.COPY, 9)))
         .hasMessageContaining("NoSuchUpload");
@@ -334,15 +332,14 @@ class StepsTest {
   @Test
   void anAdoptedCopyGetsTheTagsThatTheStoreHasDropped() {
     bucket.write("from/f", new byte[1], Map.of("x-amz-tagging", "a=b"));
-    s3.between(
-        (request, store) -> {
-          if (request.operation() == BucketOperation.COPY_OBJECT) {
-            request.headers().put("x-amz-tagging-directive", "REPLACE");
-          }
-          return request.operation() == BucketOperation.PUT_TAGS && !repeated
-              ? Answer.error(408, "RequestTimeout")
-              : store.get();
-        });
+    s3.between((request, store) -> {
+      if (request.operation() == BucketOperation.COPY_OBJECT) {
+        request.headers().put("x-amz-tagging-directive", "REPLACE");
+      }
+      return request.operation() == BucketOperation.PUT_TAGS && !repeated
+          ? Answer.error(408, "RequestTimeout")
+          : store.get();
+    });
     store.close();
     store = s3.open("", Map.of("s3.retries.max", "0"));
     finish(Action.PREPARE, 1);
@@ -360,13 +357,11 @@ class StepsTest {
     bucket.write("from/large", "x".repeat(6_000_000));
     step(Action.COPY, 2);
     AtomicInteger aborts = new AtomicInteger();
-    s3.between(
-        (request, bucket) -> {
-          Answer answer = bucket.get();
-          aborts.addAndGet(
-              request.query().containsKey("uploadId") && answer.status() == 204 ? 1 : 0);
-          return answer;
-        });
+    s3.between((request, bucket) -> {
+      Answer answer = bucket.get();
+      aborts.addAndGet(request.query().containsKey("uploadId") && answer.status() == 204 ? 1 : 0);
+      return answer;
+    });
 
     finish(Action.DELETE_COPIES, 9);
 

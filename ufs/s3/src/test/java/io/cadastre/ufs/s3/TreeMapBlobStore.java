@@ -157,9 +157,8 @@ final class TreeMapBlobStore extends ForwardingBlobStore {
     Map<String, byte[]> contents = new HashMap<>();
     bucket(bucket).tailMap(prefix).entrySet().stream()
         .takeWhile(entry -> entry.getKey().startsWith(prefix))
-        .forEach(
-            entry ->
-                contents.put(entry.getKey().substring(prefix.length()), entry.getValue().bytes()));
+        .forEach(entry ->
+            contents.put(entry.getKey().substring(prefix.length()), entry.getValue().bytes()));
     return contents;
   }
 
@@ -480,11 +479,10 @@ final class TreeMapBlobStore extends ForwardingBlobStore {
     List<Part> parts = new ArrayList<>();
     uploads
         .get(upload.id())
-        .forEach(
-            (number, part) ->
-                parts.add(
-                    SdkResponses.part(
-                        number, (long) part.bytes().length, part.etag(), part.modified())));
+        .forEach((number, part) ->
+            parts.add(
+                SdkResponses.part(
+                    number, (long) part.bytes().length, part.etag(), part.modified())));
     return parts;
   }
 
@@ -492,12 +490,11 @@ final class TreeMapBlobStore extends ForwardingBlobStore {
   public synchronized List<software.amazon.awssdk.services.s3.model.MultipartUpload>
       listMultipartUploads(String container) {
     return uploads.keySet().stream()
-        .map(
-            id ->
-                software.amazon.awssdk.services.s3.model.MultipartUpload.builder()
-                    .uploadId(id)
-                    .key(uploadKeys.get(id))
-                    .build())
+        .map(id ->
+            software.amazon.awssdk.services.s3.model.MultipartUpload.builder()
+                .uploadId(id)
+                .key(uploadKeys.get(id))
+                .build())
         .toList();
   }
 

@@ -73,14 +73,13 @@ class WrongCopiesTest {
 
   @Test
   void whatAnotherProgramHasPutInPlaceOfTheCopyStays() {
-    server.between(
-        (request, store) -> {
-          Answer answer = store.get();
-          if (copies(request)) {
-            bucket.write("root/g", "other");
-          }
-          return answer;
-        });
+    server.between((request, store) -> {
+      Answer answer = store.get();
+      if (copies(request)) {
+        bucket.write("root/g", "other");
+      }
+      return answer;
+    });
     assertRenameEnds(Kind.UNKNOWN);
     assertThat(bucket.contents(""))
         .containsExactly(Map.entry("root/f", "precious"), Map.entry("root/g", "other"));
@@ -93,22 +92,21 @@ class WrongCopiesTest {
       bucket.write("root/d/" + key, "");
     }
     List<String> begun = new CopyOnWriteArrayList<>();
-    server.between(
-        (request, store) -> {
-          String key = request.key();
-          if (!copies(request)) {
-            return store.get();
-          }
-          begun.add(key);
-          Answer answer = store.get();
-          if (key.endsWith("/")) {
-            LockSupport.parkNanos(SLOW_MARKER.toNanos());
-            if (begun.stream().anyMatch(other -> other.startsWith(key) && !other.equals(key))) {
-              bucket.remove(key);
-            }
-          }
-          return answer;
-        });
+    server.between((request, store) -> {
+      String key = request.key();
+      if (!copies(request)) {
+        return store.get();
+      }
+      begun.add(key);
+      Answer answer = store.get();
+      if (key.endsWith("/")) {
+        LockSupport.parkNanos(SLOW_MARKER.toNanos());
+        if (begun.stream().anyMatch(other -> other.startsWith(key) && !other.equals(key))) {
+          bucket.remove(key);
+        }
+      }
+      return answer;
+    });
 
     store.rename("d", "e", null, StoreDeadline.after(Duration.ofSeconds(60)));
 

@@ -80,14 +80,13 @@ public final class StoreRepository implements RepositoryFiles {
 
   private static List<Entry> entries(List<UfsFiles.Entry> listed) {
     return listed.stream()
-        .map(
-            entry ->
-                new Entry(
-                    entry.name(),
-                    entry.isDirectory(),
-                    entry.bytes(),
-                    entry.modifiedMillis(),
-                    entry.isArchived()))
+        .map(entry ->
+            new Entry(
+                entry.name(),
+                entry.isDirectory(),
+                entry.bytes(),
+                entry.modifiedMillis(),
+                entry.isArchived()))
         .toList();
   }
 

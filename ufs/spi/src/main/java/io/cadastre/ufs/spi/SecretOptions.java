@@ -108,9 +108,8 @@ public final class SecretOptions {
   /** Whether any secret is in a file, which may change while the store is open. */
   public static boolean areInFiles(List<MountOption> options, Set<String> declared) {
     return options.stream()
-        .anyMatch(
-            option ->
-                needsResolving(option, declared) && SecretReference.of(option.value()).isInFile());
+        .anyMatch(option ->
+            needsResolving(option, declared) && SecretReference.of(option.value()).isInFile());
   }
 
   /** Adds the reference of each secret that an error names, because the store does not know it. */

@@ -178,11 +178,10 @@ public abstract class AbstractUfsFilesTest {
       List<Callable<Boolean>> all = new ArrayList<>();
       for (int i = 0; i < makers; i++) {
         byte[] own = ("maker " + i).repeat(10_000).getBytes(StandardCharsets.UTF_8);
-        all.add(
-            () -> {
-              together.await();
-              return files.create("d/f", own, soon());
-            });
+        all.add(() -> {
+          together.await();
+          return files.create("d/f", own, soon());
+        });
       }
       int winner = -1;
       List<Future<Boolean>> made = pool.invokeAll(all);

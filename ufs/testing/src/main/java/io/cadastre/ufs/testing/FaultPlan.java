@@ -115,10 +115,9 @@ public final class FaultPlan {
     }
 
     public FaultPlan fail(Kind kind, String message) {
-      return add(
-          (path, deadline) -> {
-            throw new UfsException(kind, message + " at '" + path + "'");
-          });
+      return add((path, deadline) -> {
+        throw new UfsException(kind, message + " at '" + path + "'");
+      });
     }
 
     /** Executes the request, and then fails it with UNKNOWN. */

@@ -256,11 +256,10 @@ public final class MemoryStore {
 
   private void collect(Node node, String path, Map<String, UfsStatus> entries) {
     if (node.isDirectory()) {
-      node.children.forEach(
-          (child, below) -> {
-            entries.put(UfsPath.child(path, child), status(below, child));
-            collect(below, UfsPath.child(path, child), entries);
-          });
+      node.children.forEach((child, below) -> {
+        entries.put(UfsPath.child(path, child), status(below, child));
+        collect(below, UfsPath.child(path, child), entries);
+      });
     }
   }
 

@@ -43,9 +43,8 @@ public final class StoreDirectory implements TempDirFactory {
   public static Path onServer(Path path) {
     return MOUNT
         .filter(path::startsWith)
-        .map(
-            mount ->
-                Path.of(System.getenv("CADASTRE_TEST_NFS_DISK")).resolve(mount.relativize(path)))
+        .map(mount ->
+            Path.of(System.getenv("CADASTRE_TEST_NFS_DISK")).resolve(mount.relativize(path)))
         .orElse(path);
   }
 }

@@ -188,11 +188,10 @@ class BreakerTest {
     memory
         .faults()
         .on(StoreOperation.STATUS)
-        .run(
-            () -> {
-              time.advance(Duration.ofSeconds(2));
-              throw new UfsException(Kind.UNKNOWN, "timed out");
-            });
+        .run(() -> {
+          time.advance(Duration.ofSeconds(2));
+          throw new UfsException(Kind.UNKNOWN, "timed out");
+        });
     for (int i = 0; i < FAILURES; i++) {
       assertThat(store.isOpen()).isFalse();
       store.status("a", soon());

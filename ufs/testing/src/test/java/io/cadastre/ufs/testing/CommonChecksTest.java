@@ -69,11 +69,10 @@ class CommonChecksTest {
   @Test
   void aFileThatIsDeletedMeanwhileIsNoFault() {
     Finding finding =
-        listing(
-            after -> {
-              store.remove("c");
-              return after;
-            });
+        listing(after -> {
+          store.remove("c");
+          return after;
+        });
     assertThat(finding.status()).isEqualTo(Finding.Status.OK);
   }
 }

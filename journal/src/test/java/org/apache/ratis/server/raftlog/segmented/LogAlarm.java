@@ -17,12 +17,11 @@ public final class LogAlarm {
   private static final long PERIOD_MILLIS = 20;
 
   private static final ScheduledExecutorService CLOCK =
-      Executors.newSingleThreadScheduledExecutor(
-          work -> {
-            Thread thread = new Thread(work, "log-alarm");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newSingleThreadScheduledExecutor(work -> {
+        Thread thread = new Thread(work, "log-alarm");
+        thread.setDaemon(true);
+        return thread;
+      });
 
   private LogAlarm() {}
 

@@ -96,9 +96,8 @@ final class ConditionCheck {
           : Finding.warning(detail + ", but the mount does not rely on them", set("on"));
     }
     List<String> parts = new ArrayList<>();
-    seen.forEach(
-        (outcome, texts) ->
-            parts.add(outcome.name().toLowerCase(Locale.ROOT) + " " + String.join(", ", texts)));
+    seen.forEach((outcome, texts) ->
+        parts.add(outcome.name().toLowerCase(Locale.ROOT) + " " + String.join(", ", texts)));
     String detail = "The endpoint " + String.join(", and ", parts);
     boolean off = options.conditions() == Conditions.OFF;
     // On AWS, auto means on.
@@ -189,13 +188,12 @@ final class ConditionCheck {
               limits ->
                   bucket
                       .client()
-                      .deleteObject(
-                          delete ->
-                              delete
-                                  .bucket(bucket.name())
-                                  .key(key)
-                                  .ifMatch(ifMatch)
-                                  .overrideConfiguration(limits)));
+                      .deleteObject(delete ->
+                          delete
+                              .bucket(bucket.name())
+                              .key(key)
+                              .ifMatch(ifMatch)
+                              .overrideConfiguration(limits)));
       case DELETE_BATCH -> deleteBatch(key, ifMatch);
     }
   }
@@ -209,16 +207,15 @@ final class ConditionCheck {
         limits ->
             bucket
                 .client()
-                .copyObject(
-                    copy ->
-                        copy.sourceBucket(bucket.name())
-                            .sourceKey(scratch.key(SOURCE))
-                            .destinationBucket(bucket.name())
-                            .destinationKey(key)
-                            .metadataDirective(MetadataDirective.REPLACE)
-                            .ifNoneMatch(ifNoneMatch)
-                            .ifMatch(ifMatch)
-                            .overrideConfiguration(limits)));
+                .copyObject(copy ->
+                    copy.sourceBucket(bucket.name())
+                        .sourceKey(scratch.key(SOURCE))
+                        .destinationBucket(bucket.name())
+                        .destinationKey(key)
+                        .metadataDirective(MetadataDirective.REPLACE)
+                        .ifNoneMatch(ifNoneMatch)
+                        .ifMatch(ifMatch)
+                        .overrideConfiguration(limits)));
   }
 
   private void deleteBatch(String key, String etag) {
@@ -232,12 +229,11 @@ final class ConditionCheck {
                 limits ->
                     bucket
                         .client()
-                        .deleteObjects(
-                            batch ->
-                                batch
-                                    .bucket(bucket.name())
-                                    .delete(delete -> delete.objects(object))
-                                    .overrideConfiguration(limits)))
+                        .deleteObjects(batch ->
+                            batch
+                                .bucket(bucket.name())
+                                .delete(delete -> delete.objects(object))
+                                .overrideConfiguration(limits)))
             .errors();
     if (!errors.isEmpty()) {
       String code = errors.get(0).code();

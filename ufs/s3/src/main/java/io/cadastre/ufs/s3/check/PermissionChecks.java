@@ -229,11 +229,10 @@ final class PermissionChecks {
   private Finding onNewObject(String action, String name, StoreDeadline deadline, Request request) {
     return scratch
         .obstacle(deadline)
-        .orElseGet(
-            () -> {
-              scratch.put(name, deadline);
-              return send(action, scratch.key(name), deadline, request);
-            });
+        .orElseGet(() -> {
+          scratch.put(name, deadline);
+          return send(action, scratch.key(name), deadline, request);
+        });
   }
 
   private Finding send(String action, String key, StoreDeadline deadline, Request request) {
@@ -303,12 +302,11 @@ final class PermissionChecks {
 
   private void tag(String key, AwsRequestOverrideConfiguration limits) {
     Tag tag = Tag.builder().key(NAME).value("test").build();
-    s3.putObjectTagging(
-        put ->
-            put.bucket(bucket.name())
-                .key(key)
-                .tagging(tags -> tags.tagSet(tag))
-                .overrideConfiguration(limits));
+    s3.putObjectTagging(put ->
+        put.bucket(bucket.name())
+            .key(key)
+            .tagging(tags -> tags.tagSet(tag))
+            .overrideConfiguration(limits));
   }
 
   private boolean hasLock(StoreDeadline deadline) {
@@ -346,24 +344,22 @@ final class PermissionChecks {
                 "retention",
                 deadline,
                 (key, limits) ->
-                    s3.putObjectRetention(
-                        put ->
-                            put.bucket(name)
-                                .key(key)
-                                .retention(ObjectLockRetention.builder().build())
-                                .overrideConfiguration(limits)));
+                    s3.putObjectRetention(put ->
+                        put.bucket(name)
+                            .key(key)
+                            .retention(ObjectLockRetention.builder().build())
+                            .overrideConfiguration(limits)));
         default ->
             onNewObject(
                 "clear the legal hold of",
                 "hold",
                 deadline,
                 (key, limits) ->
-                    s3.putObjectLegalHold(
-                        put ->
-                            put.bucket(name)
-                                .key(key)
-                                .legalHold(hold -> hold.status(ObjectLockLegalHoldStatus.OFF))
-                                .overrideConfiguration(limits)));
+                    s3.putObjectLegalHold(put ->
+                        put.bucket(name)
+                            .key(key)
+                            .legalHold(hold -> hold.status(ObjectLockLegalHoldStatus.OFF))
+                            .overrideConfiguration(limits)));
       };
     } catch (UfsException e) {
       if (S3Errors.code(e).equals("NoSuchObjectLockConfiguration")) {
@@ -399,12 +395,8 @@ final class PermissionChecks {
             scratch.key("annotated"),
             deadline,
             (key, limits) ->
-                s3.getObjectAnnotationAsBytes(
-                    get ->
-                        get.bucket(name)
-                            .key(key)
-                            .annotationName(NAME)
-                            .overrideConfiguration(limits)))
+                s3.getObjectAnnotationAsBytes(get ->
+                    get.bucket(name).key(key).annotationName(NAME).overrideConfiguration(limits)))
         : scratch.obstacle(deadline).orElse(Finding.skipped("No annotation could be written"));
   }
 
@@ -434,11 +426,10 @@ final class PermissionChecks {
   private void readAttributes(SqsClient client, AwsRequestOverrideConfiguration limits) {
     mayReceive =
         client
-            .getQueueAttributes(
-                get ->
-                    get.queueUrl(url())
-                        .attributeNames(QueueAttributeName.REDRIVE_POLICY)
-                        .overrideConfiguration(limits))
+            .getQueueAttributes(get ->
+                get.queueUrl(url())
+                    .attributeNames(QueueAttributeName.REDRIVE_POLICY)
+                    .overrideConfiguration(limits))
             .attributes()
             .getOrDefault(QueueAttributeName.REDRIVE_POLICY, "")
             .isEmpty();
@@ -446,14 +437,13 @@ final class PermissionChecks {
 
   /** With a visibility timeout of 0, a received message stays visible to the leader. */
   private void receive(SqsClient client, AwsRequestOverrideConfiguration limits) {
-    client.receiveMessage(
-        receive ->
-            receive
-                .queueUrl(url())
-                .maxNumberOfMessages(1)
-                .visibilityTimeout(0)
-                .waitTimeSeconds(0)
-                .overrideConfiguration(limits));
+    client.receiveMessage(receive ->
+        receive
+            .queueUrl(url())
+            .maxNumberOfMessages(1)
+            .visibilityTimeout(0)
+            .waitTimeSeconds(0)
+            .overrideConfiguration(limits));
   }
 
   /** SQS reports an invalid receipt in a successful response. */

@@ -28,14 +28,13 @@ record PlainListing(S3Bucket bucket, StoreDeadline deadline) {
         limits ->
             bucket
                 .client()
-                .listObjectsV2(
-                    list ->
-                        list.bucket(bucket.name())
-                            .prefix(prefix.isEmpty() ? null : prefix)
-                            .delimiter(delimiter)
-                            .continuationToken(token)
-                            .encodingType(EncodingType.URL)
-                            .overrideConfiguration(limits)));
+                .listObjectsV2(list ->
+                    list.bucket(bucket.name())
+                        .prefix(prefix.isEmpty() ? null : prefix)
+                        .delimiter(delimiter)
+                        .continuationToken(token)
+                        .encodingType(EncodingType.URL)
+                        .overrideConfiguration(limits)));
   }
 
   /** Compares the mount's listings of a directory with this one. */

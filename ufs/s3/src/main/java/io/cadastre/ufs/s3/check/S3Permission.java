@@ -87,16 +87,15 @@ public enum S3Permission {
   /** The permissions that a mount with these settings may need. */
   static List<S3Permission> of(S3Options options, boolean writable, boolean events) {
     return Arrays.stream(values())
-        .filter(
-            permission ->
-                switch (permission.need) {
-                  case ALWAYS -> true;
-                  case WRITABLE, OBJECT_LOCK -> writable;
-                  case AWS -> writable && options.hasAwsEndpoint();
-                  case ACL -> writable && options.acl().isPresent();
-                  case KMS -> writable && options.encryption().usesKms();
-                  case EVENTS -> events;
-                })
+        .filter(permission ->
+            switch (permission.need) {
+              case ALWAYS -> true;
+              case WRITABLE, OBJECT_LOCK -> writable;
+              case AWS -> writable && options.hasAwsEndpoint();
+              case ACL -> writable && options.acl().isPresent();
+              case KMS -> writable && options.encryption().usesKms();
+              case EVENTS -> events;
+            })
         .toList();
   }
 

@@ -155,9 +155,8 @@ final class ScratchObjects {
                 limits ->
                     bucket
                         .client()
-                        .createMultipartUpload(
-                            begin ->
-                                begin.bucket(bucket.name()).key(key).overrideConfiguration(limits)))
+                        .createMultipartUpload(begin ->
+                            begin.bucket(bucket.name()).key(key).overrideConfiguration(limits)))
             .uploadId();
     uploads.put(id, key);
     return id;
@@ -194,16 +193,15 @@ final class ScratchObjects {
         limits ->
             bucket
                 .client()
-                .completeMultipartUpload(
-                    complete ->
-                        complete
-                            .bucket(bucket.name())
-                            .key(key)
-                            .uploadId(id)
-                            .multipartUpload(parts -> parts.parts(part))
-                            .ifNoneMatch(ifNoneMatch)
-                            .ifMatch(ifMatch)
-                            .overrideConfiguration(limits)));
+                .completeMultipartUpload(complete ->
+                    complete
+                        .bucket(bucket.name())
+                        .key(key)
+                        .uploadId(id)
+                        .multipartUpload(parts -> parts.parts(part))
+                        .ifNoneMatch(ifNoneMatch)
+                        .ifMatch(ifMatch)
+                        .overrideConfiguration(limits)));
     uploads.remove(id);
   }
 
@@ -217,13 +215,12 @@ final class ScratchObjects {
           limits ->
               bucket
                   .client()
-                  .abortMultipartUpload(
-                      abort ->
-                          abort
-                              .bucket(bucket.name())
-                              .key(key)
-                              .uploadId(id)
-                              .overrideConfiguration(limits)));
+                  .abortMultipartUpload(abort ->
+                      abort
+                          .bucket(bucket.name())
+                          .key(key)
+                          .uploadId(id)
+                          .overrideConfiguration(limits)));
     } catch (UfsException e) {
       if (e.kind() != Kind.ABSENT) {
         throw e;
@@ -246,13 +243,12 @@ final class ScratchObjects {
                 limits ->
                     bucket
                         .client()
-                        .deleteObject(
-                            delete ->
-                                delete
-                                    .bucket(bucket.name())
-                                    .key(key)
-                                    .versionId(version)
-                                    .overrideConfiguration(limits)))
+                        .deleteObject(delete ->
+                            delete
+                                .bucket(bucket.name())
+                                .key(key)
+                                .versionId(version)
+                                .overrideConfiguration(limits)))
             .deleteMarker();
     objects.remove(key);
     if (Boolean.TRUE.equals(marker)) {
@@ -312,11 +308,10 @@ final class ScratchObjects {
                 limits ->
                     bucket
                         .client()
-                        .listObjectVersions(
-                            list ->
-                                list.bucket(bucket.name())
-                                    .prefix(prefix)
-                                    .overrideConfiguration(limits)));
+                        .listObjectVersions(list ->
+                            list.bucket(bucket.name())
+                                .prefix(prefix)
+                                .overrideConfiguration(limits)));
         // The markers go last, so that a failure does not bring an object back.
         Stream.concat(
                 all.versions().stream().map(old -> Map.entry(old.key(), old.versionId())),

@@ -45,14 +45,13 @@ record HeadTemplate(SdkHttpRequest request, Optional<String> region) {
       return Optional.empty();
     }
     SdkHttpRequest.Builder kept = sent.toBuilder().encodedPath(base).clearHeaders();
-    sent.forEachHeader(
-        (name, values) -> {
-          String lower = name.toLowerCase(Locale.ROOT);
-          if (KEPT.contains(lower)
-              || (lower.startsWith("x-amz-") && !lower.equals(DATE) && !lower.equals(TOKEN))) {
-            kept.putHeader(lower, values);
-          }
-        });
+    sent.forEachHeader((name, values) -> {
+      String lower = name.toLowerCase(Locale.ROOT);
+      if (KEPT.contains(lower)
+          || (lower.startsWith("x-amz-") && !lower.equals(DATE) && !lower.equals(TOKEN))) {
+        kept.putHeader(lower, values);
+      }
+    });
     Optional<String> authorization = sent.firstMatchingHeader(AUTHORIZATION);
     if (authorization.isEmpty()) {
       return Optional.of(new HeadTemplate(kept.build(), Optional.empty()));

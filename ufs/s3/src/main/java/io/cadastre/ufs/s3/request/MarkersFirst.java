@@ -39,21 +39,19 @@ public final class MarkersFirst<T> {
     }
     Marker above = enclosing.peek();
     FutureTask<T> task =
-        new FutureTask<>(
-            () -> {
-              if (above != null) {
-                result(above.written());
-              }
-              return write.call();
-            });
+        new FutureTask<>(() -> {
+          if (above != null) {
+            result(above.written());
+          }
+          return write.call();
+        });
     if (enabled && key.endsWith("/")) {
       enclosing.push(new Marker(key, task));
     }
-    requests.add(
-        () -> {
-          task.run();
-          return result(task);
-        });
+    requests.add(() -> {
+      task.run();
+      return result(task);
+    });
   }
 
   private static <R> R result(Future<R> write) throws Exception {

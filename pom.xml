@@ -33,23 +33,24 @@
 
   <!-- Every version of the build, in this one place. -->
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
 
+    <!-- Take only a version whose ratis-metrics-default is published too. -->
     <ratis.version>3.3.0</ratis.version>
     <rocksdb.version>11.14.0</rocksdb.version>
     <!-- Take only a version whose protoc plugin executable is on Maven Central too. -->
     <grpc.version>1.86.0</grpc.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <!-- The version that gRPC depends on, so that users of the client get no further jar. -->
     <gson.version>2.15.0</gson.version>
     <!-- For the HTTP port. gRPC and Ratis bring copies under other package names. -->
     <netty.version>4.2.22.Final</netty.version>
     <caffeine.version>3.3.1</caffeine.version>
-    <nimbus.version>10.11.1</nimbus.version>
+    <nimbus.version>10.11.2</nimbus.version>
     <jna.version>5.19.1</jna.version>
-    <lz4.version>1.14.1</lz4.version>
+    <lz4.version>1.17.1</lz4.version>
     <metrics.version>4.2.40</metrics.version>
     <picocli.version>4.7.7</picocli.version>
     <log4j.version>2.26.1</log4j.version>
@@ -59,27 +60,25 @@
     <hadoop.oldest.version>3.3.4</hadoop.oldest.version>
     <!-- What Hadoop's own tests were built with. -->
     <hadoop.assertj.version>3.12.2</hadoop.assertj.version>
-    <commons-cli.version>1.9.0</commons-cli.version>
-    <clojure.version>1.12.7</clojure.version>
+    <commons-cli.version>1.11.0</commons-cli.version>
+    <clojure.version>1.12.8</clojure.version>
     <test.check.version>1.1.3</test.check.version>
     <!-- Take only a version whose sqs module is published too. -->
-    <awssdk.version>2.59.7</awssdk.version>
+    <awssdk.version>2.61.10</awssdk.version>
     <azure.version>1.3.10</azure.version>
-    <!-- The newest patch of the line that the Azure libraries use. -->
-    <jackson.version>2.18.13</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
 
     <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <asm.version>9.10.1</asm.version>
-    <archunit.version>1.5.0</archunit.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <asm.version>9.11.1</asm.version>
+    <archunit.version>1.5.1</archunit.version>
     <jmh.version>1.37</jmh.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <s3proxy.version>4.1.0</s3proxy.version>
+    <s3proxy.version>4.4.0</s3proxy.version>
     <elasticmq.version>1.7.1</elasticmq.version>
 
-    <!-- Later versions of these two do not run on JDK 17. -->
-    <errorprone.version>2.42.0</errorprone.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <googlejavaformat.version>2.0.0</googlejavaformat.version>
 
     <spotless.plugin.version>3.12.0</spotless.plugin.version>
@@ -91,12 +90,11 @@
     <install.plugin.version>3.2.0</install.plugin.version>
     <dependency.plugin.version>3.11.0</dependency.plugin.version>
     <assembly.plugin.version>3.8.0</assembly.plugin.version>
-    <enforcer.plugin.version>3.7.0</enforcer.plugin.version>
-    <exec.plugin.version>3.6.4</exec.plugin.version>
+    <enforcer.plugin.version>3.8.0</enforcer.plugin.version>
+    <exec.plugin.version>3.8.1</exec.plugin.version>
     <clojure.plugin.version>1.9.3</clojure.plugin.version>
-    <!-- Later versions need Maven 3.9. -->
-    <protobuf.plugin.version>3.10.3</protobuf.plugin.version>
-    <source.plugin.version>3.4.0</source.plugin.version>
+    <protobuf.plugin.version>5.1.14</protobuf.plugin.version>
+    <source.plugin.version>3.5.0</source.plugin.version>
     <javadoc.plugin.version>3.12.0</javadoc.plugin.version>
     <cyclonedx.plugin.version>2.9.3</cyclonedx.plugin.version>
 
@@ -113,9 +111,10 @@
     <surefire.forks>1</surefire.forks>
     <!--
       The slower of the two compilers costs a test more than its code gains. Without it, the code cache defaults to 48 MB, which one
-      test class with Hadoop and the AWS SDK fills. scripts/test uses these options too.
+      test class with Hadoop and the AWS SDK fills. Tests block in tasks of the common pool, which would have one thread on two cores.
+      scripts/test uses these options too.
     -->
-    <surefire.jvm>-Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</surefire.jvm>
+    <surefire.jvm>-Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -Djava.util.concurrent.ForkJoinPool.common.parallelism=64 --enable-native-access=ALL-UNNAMED</surefire.jvm>
   </properties>
 
   <dependencyManagement>
@@ -221,7 +220,7 @@
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>${protobuf.plugin.version}</version>
           <configuration>
-            <protocVersion>${protobuf.version}</protocVersion>
+            <protoc>${protobuf.version}</protoc>
             <outputDirectory>${project.build.directory}/generated-sources/protoc</outputDirectory>
             <incrementalCompilation>${protobuf.incremental}</incrementalCompilation>
             <cleanOutputDirectories>true</cleanOutputDirectories>
@@ -286,8 +285,8 @@
             <goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
-                <requireMavenVersion><version>[3.8.0,)</version></requireMavenVersion>
-                <requireJavaVersion><version>[17,)</version></requireJavaVersion>
+                <requireMavenVersion><version>[3.10.0,)</version></requireMavenVersion>
+                <requireJavaVersion><version>[25,)</version></requireJavaVersion>
               </rules>
             </configuration>
           </execution>

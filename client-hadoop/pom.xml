@@ -10,6 +10,8 @@
   <description>cadastre:// for Hadoop, Spark and Hive: one jar that brings no library and needs none of ours</description>
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>
+    <!-- The oldest supported Hadoop does not run on Java 25, so scripts/test runs these tests on Java 17. -->
+    <maven.compiler.testRelease>17</maven.compiler.testRelease>
   </properties>
   <dependencies>
     <!-- Provided: the engine has its own. -->
@@ -41,7 +43,7 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
           <!-- Engines run on Java 8, too. -->
-          <execution><id>default-compile</id><configuration><release>8</release></configuration></execution>
+          <execution><id>default-compile</id><configuration><release>8</release><compilerArgs combine.children="append"><arg>-Xlint:-options</arg></compilerArgs></configuration></execution>
         </executions>
       </plugin>
       <!-- tests/hadoop runs this test with the newest Hadoop. -->

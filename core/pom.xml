@@ -9,6 +9,8 @@
   <artifactId>cadastre-core</artifactId>
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>
+    <!-- The tests of client-hadoop use io.cadastre.core.testing. -->
+    <maven.compiler.testRelease>17</maven.compiler.testRelease>
   </properties>
   <dependencies>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
@@ -30,12 +32,12 @@
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
-          <binaryMavenPlugins>
-            <binaryMavenPlugin>
+          <plugins>
+            <plugin kind="binary-maven">
               <groupId>io.grpc</groupId><artifactId>protoc-gen-grpc-java</artifactId><version>${grpc.version}</version>
               <options>@generated=omit</options>
-            </binaryMavenPlugin>
-          </binaryMavenPlugins>
+            </plugin>
+          </plugins>
         </configuration>
         <executions>
           <execution><goals><goal>generate</goal></goals></execution>

@@ -9,7 +9,7 @@
   <artifactId>cadastre-bench-peers</artifactId>
   <version>0.6.0</version>
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <maven.compiler.proc>none</maven.compiler.proc>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <alluxio.version>2.9.4</alluxio.version>

@@ -1,7 +1,7 @@
 # An image with the master and the command line. Build it in the unpacked tarball:
 #   docker build -f examples/container/Dockerfile -t cadastre:0.6.0 .
 # It runs under any user id, and writes only to /var/lib/cadastre, /var/log/cadastre and /tmp.
-FROM eclipse-temurin:17-jre
+FROM eclipse-temurin:25-jre
 
 # The chart's first format calls the Kubernetes API.
 RUN command -v curl || { apt-get update && apt-get install -y --no-install-recommends curl && rm -rf /var/lib/apt/lists/*; }

@@ -34,7 +34,7 @@
       <plugin><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
       <plugin>
         <artifactId>maven-shade-plugin</artifactId>
-        <version>3.6.0</version>
+        <version>3.6.2</version>
         <executions><execution><goals><goal>shade</goal></goals></execution></executions>
         <configuration>
           <createDependencyReducedPom>false</createDependencyReducedPom>

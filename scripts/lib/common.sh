@@ -4,19 +4,24 @@ set -euo pipefail
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 VERSION=$(sed -n 's:^  <version>\(.*\)</version>$:\1:p' "$ROOT/pom.xml" | head -n 1)
 INSTALLATION=$ROOT/dist/target/installation/cadastre-$VERSION
-# The installed Maven, or else the wrapper, which downloads one.
-MAVEN=$(command -v mvn || echo "$ROOT/mvnw")
+# The installed Maven if it is 3.10 or later, or else the wrapper, which downloads one. The jar's name spares starting Maven to ask it.
+MAVEN=$ROOT/mvnw
+if command -v mvn >/dev/null && compgen -G "$(dirname "$(readlink -f "$(command -v mvn)")")/../lib/maven-core-3.[1-9][0-9].*.jar" >/dev/null; then
+  MAVEN=$(command -v mvn)
+fi
 export LC_ALL=C.UTF-8
+# For the JVMs of checks: no warnings about native libraries, and a common pool in which tasks can block.
+CHECK_JVM=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Djava.util.concurrent.ForkJoinPool.common.parallelism=64)
 
 say() { printf '\n== %s\n' "$*"; }
 die() { printf '%s\n' "$*" >&2; exit 1; }
 
-# Fails without a JDK 17 or later, and says what to install.
+# Fails without a JDK 25 or later, and says what to install.
 check_tools() {
-  command -v javac >/dev/null || die "A JDK 17 is needed (javac was not found). On Debian: apt-get install openjdk-17-jdk-headless"
-  local java_version
+  local java_version remedy="Install one, such as Temurin 25 or Debian 13's openjdk-25-jdk-headless, and put it first in PATH."
+  command -v javac >/dev/null || die "A JDK 25 is needed (javac was not found). $remedy"
   java_version=$(javac -version 2>&1 | sed -n 's/^javac \([0-9]*\).*/\1/p')
-  [ "${java_version:-0}" -ge 17 ] || die "A JDK 17 is needed; javac is version ${java_version:-unknown}. On Debian: apt-get install openjdk-17-jdk-headless"
+  [ "${java_version:-0}" -ge 25 ] || die "A JDK 25 is needed; javac is version ${java_version:-unknown}. $remedy"
 }
 
 # Whether this file is missing, or older than a pom, a source of the product, or something in the other directories.
@@ -144,7 +149,7 @@ reserve_ports() {
 # Replaces this shell by a program that starts masters from its own class path. Its heap is touched at the start, so that what
 # grows later is not the heap.
 exec_java() { # class path, class, arguments...
-  exec java -Xms512m -Xmx512m -XX:+UseParallelGC -XX:+AlwaysPreTouch \
+  exec java -Xms512m -Xmx512m -XX:+UseParallelGC -XX:+AlwaysPreTouch "${CHECK_JVM[@]}" \
     -Dcadastre.bench.log4j="$ROOT/conf/log4j2.xml" -Dcadastre.bench.log4j.quiet="$ROOT/conf/log4j2-cli.xml" \
     -Dlog4j2.configurationFile="$ROOT/conf/log4j2-cli.xml" -Dcadastre.bench.base.port="${PORT:-22100}" -cp "$@"
 }

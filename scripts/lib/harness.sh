@@ -30,7 +30,7 @@ skip() { echo "SKIPPED $NAME: $*"; exit 77; } # reason
 
 # Runs a class of io.cadastre.checks.driver against the installation's libraries. Needs `build_checks`.
 driver() { # class, arguments...
-  java -Xmx256m -XX:+UseSerialGC "${DRIVER_OPTIONS[@]}" -cp "$CHECKS_JAR:$INSTALLATION/lib/*" "io.cadastre.checks.driver.$1" "${@:2}"
+  java -Xmx256m -XX:+UseSerialGC "${CHECK_JVM[@]}" "${DRIVER_OPTIONS[@]}" -cp "$CHECKS_JAR:$INSTALLATION/lib/*" "io.cadastre.checks.driver.$1" "${@:2}"
 }
 DRIVER_OPTIONS=()
 

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Builds the container image without a container engine, for a check; source it after harness.sh and test-tools.sh.
 
-JAVA_ROOT=$TOOLS_CACHE/image/debian-12-java-17.tar
+DEBIAN_ROOT=$TOOLS_CACHE/image/debian-12.tar
 BUILDAH=(buildah --root "$WORK/images" --runroot "$WORK/run" --storage-driver vfs)
 
 # Installs Debian 12 into an archive, unless that archive exists.
@@ -12,7 +12,7 @@ cache_debian() { # archive, packages separated by commas
   mv "$1.$$" "$1"
   rm "$WORK/debian.tar"
 }
-cache_java() { cache_debian "$JAVA_ROOT" passwd,curl,openjdk-17-jre-headless; }
+cache_base() { cache_debian "$DEBIAN_ROOT" passwd,curl; }
 
 TARBALL=$ROOT/dist/target/cadastre-$VERSION.tar.gz
 build_tarball() { ! is_outdated "$TARBALL" || maven -q -DskipTests -pl dist -am package; }
@@ -24,12 +24,13 @@ enter_tarball() {
   tar -xf "$TARBALL" --strip-components 1
 }
 
-# Builds the Dockerfile on Debian's Java. The build starts a cluster, so $BUILDAH must run in a network namespace of the check.
+# Builds the Dockerfile on Debian with this host's Java. The build starts a cluster, so $BUILDAH must run in a network namespace of the check.
 build_image() { # name
   local container
   container=$("${BUILDAH[@]}" from scratch)
-  "${BUILDAH[@]}" add "$container" "$JAVA_ROOT" /
-  "${BUILDAH[@]}" config --env PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin "$container"
+  "${BUILDAH[@]}" add "$container" "$DEBIAN_ROOT" /
+  "${BUILDAH[@]}" copy "$container" "$(dirname "$(readlink -f "$(command -v java)")")/.." /opt/java
+  "${BUILDAH[@]}" config --env PATH=/opt/java/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin "$container"
   "${BUILDAH[@]}" commit --rm "$container" localhost/java
   "${BUILDAH[@]}" build --pull-never --isolation chroot --from localhost/java -f examples/container/Dockerfile -t "$1" .
 }

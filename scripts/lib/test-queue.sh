@@ -14,6 +14,12 @@ TEST_JVM+=(-ea -XX:+UseTransparentHugePages -XX:+UnlockDiagnosticVMOptions -XX:-
 TEST_JVM+=(-Djunit.jupiter.execution.timeout.testable.method.default=10m)
 JAVA=${JAVA_HOME:+$JAVA_HOME/bin/}java
 
+# The Hadoop client is tested with the oldest supported Hadoop, whose tests are skipped without a Java 17.
+java_for() { # module
+  if [ "$1" = client-hadoop ] && java_17; then return; fi
+  echo "$JAVA"
+}
+
 # The classes that Surefire would run.
 test_classes() { # module
   find "$1/src/test/java" \( -name 'Test*.java' -o -name '*Test.java' -o -name '*Tests.java' -o -name '*TestCase.java' \) -printf '%P\n' |
@@ -58,7 +64,7 @@ run_worker() { # module, --hide-tools
   # No JVM starts for a module whose last class is taken.
   [ ! -e "$queue/$(tail -n 1 "$queue/classes")" ] || return 0
   cd "$1" || return
-  "$JAVA" "${TEST_JVM[@]}" "${options[@]}" -cp "$PWD/target/test-classes:$PWD/target/classes:$(cat target/test-class-path)" \
+  "$(java_for "$1")" "${TEST_JVM[@]}" "${options[@]}" -cp "$PWD/target/test-classes:$PWD/target/classes:$(cat target/test-class-path)" \
     io.cadastre.core.testing.QueueWorker "$queue" "$reports"
 }
 

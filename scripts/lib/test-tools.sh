@@ -1,13 +1,13 @@
 # shellcheck shell=bash
 # The programs that scripts/test uses beyond a JDK and Maven.
 
-# Debian package -> what is not checked without it. helm, jdk-17, minio and python-* are not packages; .ci/run installs them.
+# Debian package -> what is not checked without it. helm, jdk-25, minio and python-* are not packages; .ci/run installs them.
 declare -A TEST_TOOLS=(
   [chromium]="the web page in a browser"
   [flake8]="lint of the Python client"
   [gcc]="the model of the sync rules"
   [helm]="the Helm chart, and the manifests that are generated from it"
-  [jdk-17]="the simulation, which runs on no other JDK"
+  [jdk-25]="the simulation, which runs on no other JDK"
   [iproute2]="the tutorial, and partitions in late-delivery"
   [jq]="verifying a backup without Cadastre"
   [libc6-dev]="the model of the sync rules"
@@ -15,6 +15,7 @@ declare -A TEST_TOOLS=(
   [minio]="the store contract and the differential test on a real S3 server"
   [mypy]="types of the Python client"
   [node-typescript]="types of the web page's scripts"
+  [openjdk-17-jre-headless]="the Hadoop client with Hadoop 3.3, which does not run on Java 25"
   [prometheus]="the alert rules and the scrape configurations"
   [python-env]="the Python client with s3fs, fsspec's own suite, the recipes, and the wheel"
   [python-newest]="the ways to end a write, in the newest Python"
@@ -34,6 +35,18 @@ python_with() {
   for python in python3 /usr/bin/python3; do
     if "$python" -c "import $1" 2>/dev/null; then
       echo "$python"
+      return
+    fi
+  done
+  return 1
+}
+
+# Prints a Java 17, on which engines and Hadoop before 3.4.3 run: that of CADASTRE_TEST_JAVA_17_HOME, or else one in /usr/lib/jvm.
+java_17() {
+  local home
+  for home in "${CADASTRE_TEST_JAVA_17_HOME:-}" /usr/lib/jvm/*; do
+    if grep -qs '^JAVA_VERSION="17' "$home/release" && [ -x "$home/bin/java" ]; then
+      echo "$home/bin/java"
       return
     fi
   done
@@ -72,10 +85,11 @@ has_tool() {
   case $1 in
     chromium) command -v chromium || command -v chromium-browser ;;
     iproute2) command -v ip ;;
-    jdk-17) [[ $("${JAVA_HOME:+$JAVA_HOME/bin/}java" -version 2>&1) == *'version "17'* ]] ;;
+    jdk-25) [[ $("${JAVA_HOME:+$JAVA_HOME/bin/}java" -version 2>&1) == *'version "25'* ]] ;;
     libc6-dev) [ -e /usr/include/stdio.h ] || gcc -E - <<<'#include <stdio.h>' 2>/dev/null ;;
     minio) store_program minio bin/minio ;;
     node-typescript) command -v tsc ;;
+    openjdk-17-jre-headless) java_17 ;;
     prometheus) command -v promtool ;;
     python-env)
       "${CADASTRE_TEST_PYTHON:-python3}" -c 'import importlib.util, sys; sys.exit(not all(map(importlib.util.find_spec, sys.argv[1:])))' \
@@ -104,5 +118,5 @@ missing_tools() {
 
 # Prints the Debian packages among them.
 missing_packages() {
-  missing_tools | sed -e '/^helm$/d' -e '/^jdk-17$/d' -e '/^minio$/d' -e '/^python-/d'
+  missing_tools | sed -e '/^helm$/d' -e '/^jdk-25$/d' -e '/^minio$/d' -e '/^python-/d'
 }

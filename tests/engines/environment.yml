@@ -11,7 +11,7 @@ dependencies:
   - duckdb-extension-httpfs
   - minio-client
   - minio-server
-  - nodejs
+  - nodejs>=26
   - pandas
   - polars
   - pyarrow

@@ -2,9 +2,18 @@
 # Builds and runs the programs of tests/engines. Source it after scripts/lib/harness.sh.
 source "$ROOT/scripts/lib/test-tools.sh"
 
+# Sets $ENGINES_JAVA, because Spark 3.5 and 4.1 do not run on Java 25. PySpark gets it from its own settings, so other programs keep theirs.
+choose_engines_java() {
+  ENGINES_JAVA=$(java_17) || die "Spark needs a Java 17 in /usr/lib/jvm or CADASTRE_TEST_JAVA_17_HOME. On Debian 12: apt-get install openjdk-17-jre-headless"
+  export ENGINES_JAVA SPARK_CONF_DIR=$WORK/spark-conf
+  mkdir -p "$SPARK_CONF_DIR"
+  printf 'export JAVA_HOME=%q\n' "${ENGINES_JAVA%/bin/java}" >"$SPARK_CONF_DIR/spark-env.sh"
+}
+
 # Compiles the module for a Maven profile, spark-4 or spark-3, and sets $ENGINES_CLASS_PATH. The first run downloads the engines.
 build_engines() { # profile
   local target=$ROOT/tests/engines/target/$1
+  choose_engines_java
   maven -q -B -f tests/engines/pom.xml -P "$1" compile dependency:build-classpath -Dmdep.outputFile="$target/class-path"
   ENGINES_CLASS_PATH=$target/classes:$(cat "$target/class-path")
 }
@@ -24,7 +33,7 @@ java_with_engines() { # the Hadoop client's jar or classes, arguments of java...
   local committer=(-Dspark.hadoop.fs.s3a.committer.name=file
     -Dspark.sql.parquet.output.committer.class=org.apache.parquet.hadoop.ParquetOutputCommitter
     -Dspark.sql.sources.commitProtocolClass=org.apache.spark.sql.execution.datasources.SQLHadoopMapReduceCommitProtocol)
-  SPARK_LOCAL_IP=127.0.0.1 AWS_EC2_METADATA_DISABLED=true java -Xmx2g "${opens[@]}" "${committer[@]}" -cp "$client:$ENGINES_CLASS_PATH" "$@"
+  SPARK_LOCAL_IP=127.0.0.1 AWS_EC2_METADATA_DISABLED=true "$ENGINES_JAVA" -Xmx2g "${opens[@]}" "${committer[@]}" -cp "$client:$ENGINES_CLASS_PATH" "$@"
 }
 
 store_option() { store_options "$1" | sed -n "s/^--option=$2=//p"; } # store, option

@@ -9,10 +9,11 @@
   <artifactId>cadastre-tests-engines</artifactId>
   <version>0.6.0</version>
   <properties>
+    <!-- Spark 3.5 and 4.1 do not run on Java 25. -->
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.proc>none</maven.compiler.proc>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <awssdk.version>2.59.7</awssdk.version>
+    <awssdk.version>2.61.10</awssdk.version>
   </properties>
   <dependencies>
     <dependency><groupId>org.apache.spark</groupId><artifactId>spark-sql_${scala.version}</artifactId><version>${spark.version}</version></dependency>

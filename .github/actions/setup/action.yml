@@ -3,11 +3,16 @@ description: Installs what .ci/run expects to find on Debian. That script instal
 runs:
   using: composite
   steps:
-    - name: Install the JDK and Maven
+    - name: Install the basic tools
       shell: bash
       run: |
-        apt-get install -y -qq --no-install-recommends openjdk-17-jdk-headless maven bzip2 curl procps python3 zstd
+        apt-get install -y -qq --no-install-recommends bzip2 unzip curl procps python3 zstd
         git config --global --add safe.directory "$GITHUB_WORKSPACE"
+    # The scripts download Maven through ./mvnw.
+    - uses: actions/setup-java@v4
+      with:
+        distribution: temurin
+        java-version: '25'
     - uses: mamba-org/setup-micromamba@v2
       with:
         micromamba-binary-path: /usr/local/bin/micromamba

@@ -86,7 +86,7 @@ final class HealthCommandTest {
               m1 is the leader and is serving
               Warning: m1, m2: Expires soon
               Warning: m2: Low disk
-              Warning: m3: Cannot read this master's warnings:\s\
+              Warning: m3: Cannot read this master's warnings: \
               """);
 
       Result json = cli.run("health", "--json", "--timeout", "2m");

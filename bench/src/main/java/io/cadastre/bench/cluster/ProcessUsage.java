@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /** What Linux says a process has used. Stateless. */
 public final class ProcessUsage {
-  /** USER_HZ: the unit of times in /proc, 100 a second on every Linux that Java 17 runs on. */
+  /** USER_HZ: the unit of times in /proc, 100 a second on every Linux that Java runs on. */
   private static final long MICROS_PER_TICK = 10_000;
 
   /** Fields of /proc/PID/stat behind the command, which may hold spaces. */

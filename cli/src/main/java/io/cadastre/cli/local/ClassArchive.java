@@ -16,11 +16,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32;
 
 /**
- * The JVM's archive of the classes that a master loads: a class data archive, or from Java 25 an
- * AOT cache, which also has the profiles for the JIT compilers. It is beside the libraries, as
- * {@code master-VERSION-CONTENT.jsa} or {@code .aot}. The JVM ignores an archive if a library has
- * another size or time, so the name covers those. It also covers the contents of our own libraries,
- * because two builds may share size and time. Used by one thread.
+ * The JVM's archive of the classes that a master loads: an AOT cache, which also has the profiles
+ * for the JIT compilers, or for tests a class data archive. It is beside the libraries, as {@code
+ * master-VERSION-CONTENT.jsa} or {@code .aot}. The JVM ignores an archive if a library has another
+ * size or time, so the name covers those. It also covers the contents of our own libraries, because
+ * two builds may share size and time. Used by one thread.
  */
 public final class ClassArchive {
   private static final String REHEARSAL_MAIN = "io.cadastre.server.bootstrap.StartRehearsal";
@@ -28,8 +28,6 @@ public final class ClassArchive {
 
   /** After a timeout the host is too busy, and another rehearsal would delay every start. */
   private static final Duration RETRY_AFTER_TIMEOUT = Duration.ofHours(1);
-
-  private static final int FIRST_JAVA_WITH_PROFILES = 25;
 
   /**
    * Java 25 runs the machine code of an AOT cache on any CPU, and crashes if that lacks an
@@ -63,10 +61,7 @@ public final class ClassArchive {
 
   /** The archive that {@code master prepare} builds. */
   static ClassArchive best(String classPath) {
-    return new ClassArchive(
-        classPath,
-        System.getProperty("java.vm.info", ""),
-        Runtime.version().feature() >= FIRST_JAVA_WITH_PROFILES);
+    return new ClassArchive(classPath, System.getProperty("java.vm.info", ""), true);
   }
 
   /** Prints the JVM option for the archive, if it exists; {@code bin/cadastre} runs this. */
@@ -191,7 +186,7 @@ public final class ClassArchive {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-Xmx256m", "-XX:+UseParallelGC"));
-    command.addAll(MasterJvm.accessOptions(Runtime.version().feature()));
+    command.addAll(MasterJvm.ACCESS_OPTIONS);
     command.add((aot ? "-XX:AOTCacheOutput=" : "-XX:ArchiveClassesAtExit=") + made);
     // A class data archive has no profiles, so the optimizing compiler would only take time.
     command.addAll(aot ? WITHOUT_MACHINE_CODE : List.of("-XX:TieredStopAtLevel=1"));

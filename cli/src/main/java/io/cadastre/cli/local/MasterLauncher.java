@@ -74,7 +74,7 @@ record MasterLauncher(CliEnvironment environment, String classPath, String mainC
     findProgram("setsid").ifPresent(program -> command.add(program.toString()));
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add(MasterProcess.mark(directory));
-    command.addAll(MasterJvm.accessOptions(Runtime.version().feature()));
+    command.addAll(MasterJvm.ACCESS_OPTIONS);
     command.addAll(
         environment
             .variable("CADASTRE_MASTER_OPTS")

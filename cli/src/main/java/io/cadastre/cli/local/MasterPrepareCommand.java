@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
     name = "prepare",
     description = {
       "Build an archive in lib/ with which `master start` and `local start` are faster.",
-      "On Java 25 and later it is an AOT cache, which also speeds up a master's first listings."
+      "It is an AOT cache, which also speeds up a master's first listings."
           + " Run it again after an upgrade of Cadastre or Java. It uses no configuration or storage."
     })
 public final class MasterPrepareCommand extends CliCommand {

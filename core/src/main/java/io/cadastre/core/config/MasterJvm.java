@@ -33,6 +33,14 @@ public final class MasterJvm {
   /** All options of such a master. */
   public static final List<String> DEFAULT_OPTIONS = smallOptions();
 
+  /**
+   * Options for every JVM, whatever its memory and collector; {@code bin/cadastre} has the same
+   * list. Netty, RocksDB and protobuf load native libraries and use {@code sun.misc.Unsafe}, and
+   * Java warns about both by default.
+   */
+  public static final List<String> ACCESS_OPTIONS =
+      List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
+
   private MasterJvm() {}
 
   /** Prints the options for this machine; {@code bin/cadastre} runs this before a master. */
@@ -73,16 +81,5 @@ public final class MasterJvm {
     long min = Math.min(USUAL_HEAP_MB, memory * 3 / 8);
     long max = Math.min(MAX_HEAP_MB, 1_024L * cores);
     return MachineDefault.clamp(memory / 16, min, max) / 16 * 16;
-  }
-
-  /**
-   * Options that this Java version needs, whatever memory and collector are chosen; {@code
-   * bin/cadastre} has the same list. Netty, RocksDB and protobuf load native libraries and use
-   * {@code sun.misc.Unsafe}; Java 24 and newer warn about both by default.
-   */
-  public static List<String> accessOptions(int javaVersion) {
-    return javaVersion < 24
-        ? List.of()
-        : List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
   }
 }

@@ -26,10 +26,8 @@ class MasterJvmTest {
   }
 
   @Test
-  void localMastersGetTheAccessOptionsOfTheScriptFromJava24On() throws IOException {
-    assertThat(MasterJvm.accessOptions(17)).isEmpty();
+  void localMastersGetTheAccessOptionsOfTheScript() throws IOException {
     assertThat(Files.readString(Path.of("../dist/src/dist/bin/cadastre")))
-        .contains(
-            "-lt 24 ] || options=\"" + String.join(" ", MasterJvm.accessOptions(24)) + " $options");
+        .contains("\noptions=\"" + String.join(" ", MasterJvm.ACCESS_OPTIONS) + " $options");
   }
 }

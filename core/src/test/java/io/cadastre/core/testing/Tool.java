@@ -24,7 +24,8 @@ public enum Tool {
   FSSPEC("a Python with fsspec and pytest"),
   GARAGE("garage; scripts/test --stores --store garage installs it"),
   GNU_COREUTILS("GNU coreutils"),
-  JDK_17("JDK 17; the simulation runs on no other"),
+  JAVA_17("Java 17 as the tests' own JVM, for Hadoop 3.3; scripts/test chooses it"),
+  JDK_25("JDK 25; the simulation runs on no other"),
   JQ("jq"),
   LZ4("lz4"),
   MINIO("minio; scripts/test --stores --store minio installs it"),
@@ -83,9 +84,8 @@ public enum Tool {
           case GARAGE -> server("bin/garage");
           case GNU_COREUTILS ->
               inPath("cp").limit(1).filter(cp -> prints("GNU coreutils", cp, "--version"));
-          case JDK_17 ->
-              Stream.of(Path.of(System.getProperty("java.home"), "bin", "java"))
-                  .filter(java -> Runtime.version().feature() == 17);
+          case JAVA_17 -> ownJava(17);
+          case JDK_25 -> ownJava(25);
           case JQ -> inPath("jq");
           case LZ4 -> inPath("lz4");
           case MINIO -> server("bin/minio");
@@ -111,6 +111,11 @@ public enum Tool {
     return named != null
         ? inPath(named)
         : inPath(program.getFileName().toString(), program.toString());
+  }
+
+  private static Stream<Path> ownJava(int version) {
+    return Stream.of(Path.of(System.getProperty("java.home"), "bin", "java"))
+        .filter(java -> Runtime.version().feature() == version);
   }
 
   private Stream<Path> ownPython() {

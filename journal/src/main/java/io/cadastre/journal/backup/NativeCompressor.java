@@ -9,7 +9,7 @@ import net.jpountz.lz4.LZ4Factory;
  * to Java where it cannot load its native code. Thread-safe.
  *
  * <p>The bytes pass through direct buffers. Native code would pin an array, which blocks the
- * garbage collector, and on Java 17 another thread can then fail with an OutOfMemoryError.
+ * parallel garbage collector.
  */
 final class NativeCompressor extends LZ4Compressor {
   private final LZ4Compressor compressor = LZ4Factory.fastestInstance().fastCompressor();

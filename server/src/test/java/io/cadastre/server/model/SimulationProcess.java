@@ -35,7 +35,7 @@ final class SimulationProcess implements AutoCloseable {
       logger.audit.name = io.cadastre.audit
       logger.audit.level = OFF
       rootLogger.appenderRef.out.ref = out
-      rootLogger.level =\s\
+      rootLogger.level = \
       """;
 
   /** The kinds of run. Each but the first has an option of its name. */

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Fixed seeds of the simulation. {@code scripts/simulate} runs any number of others. */
-@Needs(Tool.JDK_17)
+@Needs(Tool.JDK_25)
 class SimulationTest {
   private static final int SEEDS = 12;
 

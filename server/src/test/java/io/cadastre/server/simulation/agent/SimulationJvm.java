@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /** Builds the command line of a JVM that runs with the {@link Agent}. */
 public final class SimulationJvm {
   /** The agent relies on internals of {@code Thread} and {@code CompletableFuture}. */
-  public static final int JDK = 17;
+  public static final int JDK = 25;
 
   private static final List<String> OPTIONS =
       List.of(
@@ -27,12 +27,13 @@ public final class SimulationJvm {
           "-XX:+UseSerialGC",
           "-XX:TieredStopAtLevel=1",
           "-Xshare:off",
-          // Sizes of pools must not depend on the host. With two processors, CompletableFuture
-          // starts a thread per task instead of using the common pool.
+          // Sizes of pools must not depend on the host.
           "-XX:ActiveProcessorCount=2",
           // All identity hash codes are equal, so hash tables iterate in a repeatable order.
           "-XX:+UnlockExperimentalVMOptions",
           "-XX:hashCode=2",
+          "--enable-native-access=ALL-UNNAMED",
+          "--sun-misc-unsafe-memory-access=allow",
           "--add-opens=java.base/java.lang=ALL-UNNAMED");
 
   private SimulationJvm() {}

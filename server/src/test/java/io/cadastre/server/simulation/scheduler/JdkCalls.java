@@ -2,13 +2,11 @@ package io.cadastre.server.simulation.scheduler;
 
 import java.lang.reflect.Field;
 import java.util.Random;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Delayed;
-import java.util.concurrent.Executors;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import sun.misc.Unsafe;
 
 /**
@@ -17,6 +15,7 @@ import sun.misc.Unsafe;
  * simulation, such as the main thread, get the real behavior.
  */
 public final class JdkCalls {
+  private static final String FUTURE = "java/util/concurrent/CompletableFuture";
   private static final String OBJECT = "java/lang/Object";
   private static final String SYSTEM = "java/lang/System";
   private static final String THREAD = "java/lang/Thread";
@@ -85,6 +84,12 @@ public final class JdkCalls {
     } else {
       self.scheduler.start(thread);
     }
+  }
+
+  /** A pool starts its threads through a container, which only serves thread dumps. */
+  @Replaces(value = "jdk/internal/vm/SharedThreadContainer", instance = true)
+  public static void start(Object container, Thread thread) {
+    start(thread);
   }
 
   @Replaces(value = THREAD, instance = true)
@@ -186,34 +191,52 @@ public final class JdkCalls {
   }
 
   /** The timer of {@link CompletableFuture} is global; this one belongs to the caller's machine. */
-  @Replaces("java/util/concurrent/CompletableFuture$Delayer")
-  public static ScheduledFuture<?> delay(Runnable action, long delay, TimeUnit unit) {
-    Machine machine = Machine.current();
-    return new Timeout(Executors.callable(action), machine, machine.after(unit.toNanos(delay)));
+  @Replaces(value = FUTURE, instance = true)
+  public static <T> CompletableFuture<T> orTimeout(
+      CompletableFuture<T> future, long delay, TimeUnit unit) {
+    return unlessDone(
+        future, unit.toNanos(delay), () -> future.completeExceptionally(new TimeoutException()));
   }
 
-  private static final class Timeout extends FutureTask<Object> implements ScheduledFuture<Object> {
-    private final Machine.Event event;
+  @Replaces(value = FUTURE, instance = true)
+  public static <T> CompletableFuture<T> completeOnTimeout(
+      CompletableFuture<T> future, T value, long delay, TimeUnit unit) {
+    return unlessDone(future, unit.toNanos(delay), () -> future.complete(value));
+  }
 
-    Timeout(Callable<Object> action, Machine machine, long time) {
-      super(action);
-      this.event = machine.post(time, this);
+  private static <T> CompletableFuture<T> unlessDone(
+      CompletableFuture<T> future, long nanos, Runnable action) {
+    if (!future.isDone()) {
+      Machine machine = Machine.current();
+      Machine.Event event = machine.post(machine.after(nanos), action);
+      var _ = future.whenComplete((_, _) -> event.cancel());
     }
+    return future;
+  }
 
-    @Override
-    protected void done() {
-      event.cancel();
-    }
+  @Replaces(FUTURE)
+  public static Executor delayedExecutor(long delay, TimeUnit unit) {
+    return task -> {
+      Machine machine = Machine.current();
+      machine.post(
+          machine.after(unit.toNanos(delay)), () -> start(new Thread(task, "common-pool")));
+    };
+  }
 
-    @Override
-    public long getDelay(TimeUnit unit) {
-      throw new UnsupportedOperationException("CompletableFuture only cancels its timeouts");
-    }
+  @Replaces(FUTURE)
+  public static <T> CompletableFuture<T> supplyAsync(Supplier<T> supplier) {
+    return CompletableFuture.supplyAsync(supplier, defaultExecutor(null));
+  }
 
-    @Override
-    public int compareTo(Delayed other) {
-      throw new UnsupportedOperationException("CompletableFuture only cancels its timeouts");
-    }
+  @Replaces(FUTURE)
+  public static CompletableFuture<Void> runAsync(Runnable task) {
+    return CompletableFuture.runAsync(task, defaultExecutor(null));
+  }
+
+  /** The common pool is global too, so each of its tasks gets a thread on the caller's machine. */
+  @Replaces(value = FUTURE, instance = true)
+  public static Executor defaultExecutor(CompletableFuture<?> future) {
+    return task -> start(new Thread(task, "common-pool"));
   }
 
   /** The task of a thread if both it and the caller are simulated, else null. */

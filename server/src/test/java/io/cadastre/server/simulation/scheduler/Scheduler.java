@@ -31,7 +31,8 @@ public final class Scheduler {
   /** Libraries keep readings of nanoTime in static fields, so it must not go back between runs. */
   private static final long NANOS_PER_RUN = 1L << 46;
 
-  private static final Field THREAD_TARGET = threadTarget();
+  private static final Field THREAD_HOLDER = field(Thread.class, "holder");
+  private static final Field THREAD_TARGET = field(THREAD_HOLDER.getType(), "task");
   private static volatile Task running;
   private static long runs;
 
@@ -208,16 +209,17 @@ public final class Scheduler {
   private Task register(Thread thread, Machine machine) {
     Task task = new Task(this, thread, nextId++, machine, random.nextLong());
     try {
-      Runnable target = (Runnable) THREAD_TARGET.get(thread);
+      Object holder = THREAD_HOLDER.get(thread);
+      Runnable target = (Runnable) THREAD_TARGET.get(holder);
       if (target == null) {
         throw new IllegalStateException("A simulated thread needs a Runnable: " + thread);
       }
-      THREAD_TARGET.set(thread, (Runnable) () -> live(task, target));
+      THREAD_TARGET.set(holder, (Runnable) () -> live(task, target));
     } catch (IllegalAccessException e) {
       throw new IllegalStateException(e);
     }
     thread.setDaemon(true);
-    tasks.put(thread.getId(), task);
+    tasks.put(thread.threadId(), task);
     return task;
   }
 
@@ -230,7 +232,7 @@ public final class Scheduler {
     }
     if (running == task) {
       task.ended = true;
-      tasks.remove(task.thread.getId());
+      tasks.remove(task.thread.threadId());
       task.joiners.forEach(this::wake);
       resume(next());
     }
@@ -238,7 +240,7 @@ public final class Scheduler {
 
   /** The task of a simulated thread that has not ended, or null. */
   Task task(Thread thread) {
-    return tasks.get(thread.getId());
+    return tasks.get(thread.threadId());
   }
 
   /** Makes a blocked task resume soon. */
@@ -315,13 +317,13 @@ public final class Scheduler {
     }
   }
 
-  private static Field threadTarget() {
+  private static Field field(Class<?> owner, String name) {
     try {
-      Field target = Thread.class.getDeclaredField("target");
-      target.setAccessible(true);
-      return target;
+      Field field = owner.getDeclaredField(name);
+      field.setAccessible(true);
+      return field;
     } catch (NoSuchFieldException e) {
-      throw new IllegalStateException("The simulation needs JDK 17", e);
+      throw new IllegalStateException("The simulation needs JDK 25", e);
     }
   }
 }

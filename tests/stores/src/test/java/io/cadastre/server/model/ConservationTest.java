@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Fixed seeds of {@code scripts/simulate --conservation}. */
-@Needs(Tool.JDK_17)
+@Needs(Tool.JDK_25)
 class ConservationTest {
   private static final int SEEDS = 6;
   private static final Path HISTORIES = Path.of("target", "simulation");

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
 /** Fixed seeds of {@code scripts/simulate --names}. */
-@Needs(Tool.JDK_17)
+@Needs(Tool.JDK_25)
 class NamesTest {
   private static SimulationProcess simulation;
 

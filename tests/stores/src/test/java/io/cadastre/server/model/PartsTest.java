@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
 /** Fixed seeds of {@code scripts/simulate --parts}. */
-@Needs(Tool.JDK_17)
+@Needs(Tool.JDK_25)
 class PartsTest {
   private static SimulationProcess simulation;
 

@@ -47,7 +47,7 @@ public final class JdkTransport implements HttpClient, HttpClientProvider {
   private static final Set<String> RESTRICTED =
       Set.of("connection", "content-length", "expect", "host", "upgrade");
 
-  /** It cannot be closed in Java 17, so all mounts share it. */
+  /** All mounts share it, and so its threads. */
   private static final java.net.http.HttpClient CLIENT =
       java.net.http.HttpClient.newBuilder()
           .version(java.net.http.HttpClient.Version.HTTP_1_1)

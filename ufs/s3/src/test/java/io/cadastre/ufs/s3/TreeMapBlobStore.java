@@ -26,6 +26,8 @@ import org.gaul.s3proxy.blobstore.SdkResponses;
 import org.gaul.s3proxy.blobstore.domain.MultipartUpload;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.core.ResponseInputStream;
+import software.amazon.awssdk.services.s3.model.AbortMultipartUploadRequest;
+import software.amazon.awssdk.services.s3.model.AbortMultipartUploadResponse;
 import software.amazon.awssdk.services.s3.model.BucketCannedACL;
 import software.amazon.awssdk.services.s3.model.CommonPrefix;
 import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadRequest;
@@ -35,6 +37,8 @@ import software.amazon.awssdk.services.s3.model.CopyObjectResponse;
 import software.amazon.awssdk.services.s3.model.CreateBucketRequest;
 import software.amazon.awssdk.services.s3.model.CreateBucketResponse;
 import software.amazon.awssdk.services.s3.model.CreateMultipartUploadRequest;
+import software.amazon.awssdk.services.s3.model.DeleteBucketRequest;
+import software.amazon.awssdk.services.s3.model.DeleteBucketResponse;
 import software.amazon.awssdk.services.s3.model.DeleteObjectRequest;
 import software.amazon.awssdk.services.s3.model.DeleteObjectResponse;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
@@ -301,8 +305,9 @@ final class TreeMapBlobStore extends ForwardingBlobStore {
   }
 
   @Override
-  public synchronized void deleteBucket(String container) {
-    drop(container);
+  public synchronized DeleteBucketResponse deleteBucket(DeleteBucketRequest request) {
+    drop(request.bucket());
+    return DeleteBucketResponse.builder().build();
   }
 
   @Override
@@ -419,8 +424,10 @@ final class TreeMapBlobStore extends ForwardingBlobStore {
   }
 
   @Override
-  public synchronized void abortMultipartUpload(MultipartUpload upload) {
+  public synchronized AbortMultipartUploadResponse abortMultipartUpload(
+      MultipartUpload upload, AbortMultipartUploadRequest request) {
     uploads.remove(upload.id());
+    return AbortMultipartUploadResponse.builder().build();
   }
 
   synchronized int openUploads() {

@@ -136,7 +136,7 @@ class StorePluginsTest {
               "io.cadastre.ufs.decorate.RequestObserver",
               "com.google.protobuf.ByteString",
               "org.junit.jupiter.api.Test")) {
-        assertThat(Class.forName(hidden)).isNotNull();
+        assertThat(Class.forName(hidden).getName()).isEqualTo(hidden);
         assertThat(store.uriOf(hidden)).as(hidden).isEqualTo("nobody");
       }
     }

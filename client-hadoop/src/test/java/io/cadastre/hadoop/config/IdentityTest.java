@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpServer;
+import io.cadastre.core.testing.Needs;
+import io.cadastre.core.testing.Tool;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whom the requests of an engine with a token name. */
+@Needs(Tool.JAVA_17)
 class IdentityTest {
   private static final byte[] STATUS =
       "{\"path\":\"/t\",\"type\":\"directory\",\"size\":0,\"mode\":\"0755\",\"modifiedMillis\":7}"

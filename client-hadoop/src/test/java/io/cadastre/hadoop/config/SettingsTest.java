@@ -3,6 +3,8 @@ package io.cadastre.hadoop.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cadastre.core.testing.Needs;
+import io.cadastre.core.testing.Tool;
 import io.cadastre.hadoop.http.SocketServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -15,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Needs(Tool.JAVA_17)
 class SettingsTest {
   @Test
   void theDefaultTimeoutOutlastsTheLockOfAChangeThatAFailoverInterrupted() {

@@ -11,6 +11,8 @@ import static io.cadastre.hadoop.http.SocketServer.response;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cadastre.core.testing.Needs;
+import io.cadastre.core.testing.Tool;
 import io.cadastre.hadoop.config.Settings;
 import io.cadastre.hadoop.config.Trust;
 import io.cadastre.hadoop.http.SocketServer.Handler;
@@ -46,6 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The client honors what a program has set for all HTTP requests of its JVM. */
 @Timeout(300)
+@Needs(Tool.JAVA_17)
 class JvmSettingsTest {
   private static final Path TABLE = new Path("/t");
   private static final String CHALLENGE = " realm=\"corp\", nonce=\"1\", algorithm=SHA-256";

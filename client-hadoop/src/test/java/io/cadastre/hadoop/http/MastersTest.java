@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import io.cadastre.core.testing.Needs;
+import io.cadastre.core.testing.Tool;
 import io.cadastre.hadoop.config.Settings;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -35,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Masters that fail, answer half, or are none; with the oldest Hadoop. */
+@Needs(Tool.JAVA_17)
 class MastersTest {
   private static final String FILE =
       "{\"path\":\"/t/a\",\"type\":\"file\",\"size\":3,\"mode\":\"0644\",\"modifiedMillis\":7}\n";

@@ -11,6 +11,8 @@ import static io.cadastre.hadoop.http.SocketServer.response;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cadastre.core.testing.Needs;
+import io.cadastre.core.testing.Tool;
 import io.cadastre.hadoop.config.Settings;
 import io.cadastre.hadoop.http.SocketServer;
 import io.cadastre.hadoop.http.SocketServer.Received;
@@ -34,6 +36,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** How many connections and requests the calls of a file system cost. */
 @Timeout(300)
+@Needs(Tool.JAVA_17)
 class ConnectionsTest {
   private static final Path TABLE = new Path("/t");
   private static final int THREADS = 16;

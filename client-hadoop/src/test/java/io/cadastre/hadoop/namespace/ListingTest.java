@@ -14,6 +14,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cadastre.core.testing.Needs;
+import io.cadastre.core.testing.Tool;
 import io.cadastre.hadoop.config.Settings;
 import io.cadastre.hadoop.http.SocketServer;
 import io.cadastre.hadoop.namespace.ListedEntry.Style;
@@ -35,6 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Listings that break off, or outlast their view. */
+@Needs(Tool.JAVA_17)
 class ListingTest {
   private static final Path TABLE = new Path("/t");
 

@@ -42,10 +42,16 @@ import org.apache.hadoop.util.Progressable;
 import org.apache.hadoop.util.VersionInfo;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The oldest Hadoop calls the methods that the client recognizes. A subclass runs the newest. */
+@DisabledIf("isHadoopTooOldForThisJava")
 class RoutineTest {
+  static boolean isHadoopTooOldForThisJava() {
+    return Runtime.version().feature() > 17 && VersionInfo.getVersion().startsWith("3.3.");
+  }
+
   private static final String UNREADABLE = "unreadable";
   private static final List<String> CALLS = new ArrayList<>();
   private static final List<Routine> OPENS = new ArrayList<>();

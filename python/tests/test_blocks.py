@@ -4,6 +4,7 @@ import json
 import random
 import struct
 import zlib
+from http.client import HTTPResponse
 from pathlib import Path
 from typing import Any
 
@@ -83,7 +84,7 @@ def test_a_master_sends_the_same_entries_as_blocks_and_as_lines(fs: CadastreFile
 
     for path, recursive, count in [(place.path, True, 9), (place.path + "/b", False, 1)]:
         query, headers = {"path": path, "recursive": str(recursive).lower()}, {"Cadastre-Fields": fields} if fields else {}
-        *lines, _ = fs._namespace._masters.get("list", query, headers, lambda response: response.read().splitlines())
+        lines = fs._namespace._masters.get("list", query, headers, HTTPResponse.read).splitlines()[:-1]
         blocks = fs._namespace.children(path, recursive, fields)
         assert comparable(blocks) == comparable([for_fsspec(json.loads(line)) for line in lines])
         assert len(blocks) == count

@@ -31,6 +31,8 @@ import java.util.function.LongSupplier;
  * the client id 0, which no caller has. Thread-safe.
  */
 public final class LateRequests {
+  private static final String GUARD_MILLIS = "retryAfterMillis";
+
   private final Map<Long, Guard> guards = new ConcurrentHashMap<>();
   private final AtomicLong lastSequence = new AtomicLong();
 
@@ -132,13 +134,19 @@ public final class LateRequests {
       if (guard.conflicts().excludes(locks)) {
         long nanos = Math.max(0, guard.quietNanos().getAsLong() - System.nanoTime());
         throw new MetadataException(
-            ErrorCode.LOCK_TIMEOUT,
-            "The previous leader's request for this path may still reach the store, and could undo"
-                + " this change. Nothing was done; try again in "
-                + (TimeUnit.NANOSECONDS.toSeconds(nanos) + 1)
-                + " s");
+                ErrorCode.LOCK_TIMEOUT,
+                "The previous leader's request for this path may still reach the store, and could undo"
+                    + " this change. Nothing was done; try again in "
+                    + (TimeUnit.NANOSECONDS.toSeconds(nanos) + 1)
+                    + " s")
+            .with(GUARD_MILLIS, TimeUnit.NANOSECONDS.toMillis(nanos));
       }
     }
+  }
+
+  /** Whether a guard caused this error, which therefore ends by itself. */
+  public static boolean isRefusal(MetadataException error) {
+    return error.context().containsKey(GUARD_MILLIS);
   }
 
   /**

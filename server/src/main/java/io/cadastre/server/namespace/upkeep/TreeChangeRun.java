@@ -25,6 +25,7 @@ import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.task.SyncTasks;
 import io.cadastre.server.transaction.Applied;
 import io.cadastre.server.transaction.CallContext;
+import io.cadastre.server.transaction.LateRequests;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.MetadataExceptions;
 import io.cadastre.server.transaction.ReadOnlyGate;
@@ -260,8 +261,10 @@ final class TreeChangeRun {
   private void failed(Attempt attempt, MetadataException e) {
     if (cancelled) {
       fail(attempt.path(), e);
-    } else if (e.code() == ErrorCode.NOT_LEADER || ReadOnlyGate.isRefusal(e)) {
-      // The term outlasts a failed hand-over, and the read-only switch is off again.
+    } else if (e.code() == ErrorCode.NOT_LEADER
+        || ReadOnlyGate.isRefusal(e)
+        || LateRequests.isRefusal(e)) {
+      // The term outlasts a failed hand-over, the read-only switch is off again, and a guard ends.
       batch.add(again(attempt, attempt.tries()));
     } else if (e.code().retryable() && attempt.tries() < MAX_TRIES) {
       batch.add(again(attempt, attempt.tries() + 1));

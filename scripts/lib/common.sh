@@ -4,11 +4,9 @@ set -euo pipefail
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 VERSION=$(sed -n 's:^  <version>\(.*\)</version>$:\1:p' "$ROOT/pom.xml" | head -n 1)
 INSTALLATION=$ROOT/dist/target/installation/cadastre-$VERSION
-# The installed Maven if it is 3.10 or later, or else the wrapper, which downloads one. The jar's name spares starting Maven to ask it.
-MAVEN=$ROOT/mvnw
-if command -v mvn >/dev/null && compgen -G "$(dirname "$(readlink -f "$(command -v mvn)")")/../lib/maven-core-3.[1-9][0-9].*.jar" >/dev/null; then
-  MAVEN=$(command -v mvn)
-fi
+# The installed Maven, or the wrapper if there is none or it is older than 3.10. A jar's name tells that without starting Maven.
+MAVEN=$(command -v mvn || echo "$ROOT/mvnw")
+if compgen -G "$(dirname "$(readlink -f "$MAVEN")")/../lib/maven-core-3.[0-9x].*" >/dev/null; then MAVEN=$ROOT/mvnw; fi
 export LC_ALL=C.UTF-8
 # For the JVMs of checks: no warnings about native libraries, and a common pool in which tasks can block.
 CHECK_JVM=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Djava.util.concurrent.ForkJoinPool.common.parallelism=64)

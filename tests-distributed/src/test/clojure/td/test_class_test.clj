@@ -13,7 +13,7 @@
               [ ! -e compile-error ] || { : >$status/createdFiles.lst; rm compile-error; exit 1; }
               [ ! -e edit-during-build ] || { touch -d \"@$(date +%s.%N)\" m/src/main/java/p/Limits.java; rm edit-during-build; }
               echo library.jar >m/target/test-class-path"
-   "bin/javac" "[ $1 = -version ] && echo javac 17 || printf '%s\\n' \"$@\" | grep -o '[A-Za-z]*[.]java$'"
+   "bin/javac" "[ $1 = -version ] && echo javac 25 || printf '%s\\n' \"$@\" | grep -o '[A-Za-z]*[.]java$'"
    "bin/java" "queue=${*: -2:1}
                while read -r name; do
                  mkdir \"$queue/$name\"

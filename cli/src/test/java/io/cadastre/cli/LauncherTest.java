@@ -26,7 +26,7 @@ class LauncherTest {
   private static final Path SCRIPT = Path.of("..", "dist", "src", "dist", "bin", "cadastre");
 
   @TempDir Path directory;
-  private String javaVersion = "17.0.1";
+  private String javaVersion = "25.0.3";
 
   private String run(List<String> words) throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of("/bin/sh", SCRIPT.toString()));
@@ -268,18 +268,18 @@ class LauncherTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "17.0.1, fs ls /, false",
-    "21, master start, false",
-    "24, fs ls /, true",
-    "25.0.3, master start, true"
-  })
-  void newJavaVersionsDoNotWarnAboutNativeAccess(String version, String line, boolean allowed)
-      throws Exception {
+  @CsvSource({"25, fs ls /", "26.0.1, master start"})
+  void javaDoesNotWarnAboutNativeAccess(String version, String line) throws Exception {
     javaVersion = version;
-    String said = run(List.of(line.split(" ")));
-    assertThat(said.contains("--enable-native-access=ALL-UNNAMED")).isEqualTo(allowed);
-    assertThat(said.contains("--sun-misc-unsafe-memory-access=allow")).isEqualTo(allowed);
+    assertThat(run(List.of(line.split(" "))))
+        .contains("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
+  }
+
+  @Test
+  void anOlderJavaIsRefused() throws Exception {
+    javaVersion = "21.0.4";
+    assertThat(run(8, "#!/bin/sh\n", List.of("/bin/sh", SCRIPT.toString(), "health")))
+        .contains("is Java 21; Java 25 or newer is needed");
   }
 
   private String run(int exit, String java, Path script, String... words) throws Exception {

@@ -3,6 +3,7 @@ package io.cadastre.server.badinput;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.cli.Main;
+import io.cadastre.core.config.MasterJvm;
 import io.cadastre.core.testing.Tool;
 import io.cadastre.core.testing.Waits;
 import io.cadastre.server.testing.Trees;
@@ -110,6 +111,7 @@ public final class MasterProgram {
   private List<String> java() {
     List<String> command = new ArrayList<>(prefix);
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(MasterJvm.ACCESS_OPTIONS);
     command.addAll(
         List.of(
             "-XX:TieredStopAtLevel=1",

@@ -696,7 +696,7 @@ class CommitterTest {
       sent.add(request.operation());
       return store.get();
     });
-    lake.asEngine(() -> {
+    lake.asEngineProcess(() -> {
       Job job = Job.getInstance(with("mapreduce.client.completion.pollinterval", "50"));
       job.getConfiguration()
           .set("mapreduce.jobtracker.staging.root.dir", disk.resolve("staging").toString());

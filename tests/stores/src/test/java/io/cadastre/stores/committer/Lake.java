@@ -87,6 +87,17 @@ public final class Lake implements AutoCloseable {
     as(user, work);
   }
 
+  /** For work that starts threads, because from Java 24 on they do not inherit their user. */
+  void asEngineProcess(Work work) throws Exception {
+    UserGroupInformation before = UserGroupInformation.getLoginUser();
+    UserGroupInformation.setLoginUser(user);
+    try {
+      work.run();
+    } finally {
+      UserGroupInformation.setLoginUser(before);
+    }
+  }
+
   static void as(UserGroupInformation user, Work work) throws Exception {
     user.doAs(
         (PrivilegedExceptionAction<Void>)

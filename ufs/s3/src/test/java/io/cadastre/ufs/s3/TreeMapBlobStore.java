@@ -43,6 +43,8 @@ import software.amazon.awssdk.services.s3.model.DeleteObjectRequest;
 import software.amazon.awssdk.services.s3.model.DeleteObjectResponse;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.GetObjectTaggingRequest;
+import software.amazon.awssdk.services.s3.model.GetObjectTaggingResponse;
 import software.amazon.awssdk.services.s3.model.HeadBucketRequest;
 import software.amazon.awssdk.services.s3.model.HeadBucketResponse;
 import software.amazon.awssdk.services.s3.model.HeadObjectRequest;
@@ -116,6 +118,22 @@ final class TreeMapBlobStore extends ForwardingBlobStore {
   @Override
   public boolean supportsVersioning() {
     return false;
+  }
+
+  @Override
+  public boolean keepsVersions() {
+    return false;
+  }
+
+  @Override
+  public boolean supportsTagging() {
+    return false;
+  }
+
+  @Override
+  public synchronized GetObjectTaggingResponse getObjectTagging(GetObjectTaggingRequest request) {
+    object(request.bucket(), request.key());
+    return GetObjectTaggingResponse.builder().tagSet(List.of()).build();
   }
 
   @Override

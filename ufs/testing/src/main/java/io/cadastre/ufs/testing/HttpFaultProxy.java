@@ -260,8 +260,9 @@ public final class HttpFaultProxy implements AutoCloseable {
         Upstream upstream = new Upstream()) {
       client.setTcpNoDelay(true);
       InputStream fromClient = new BufferedInputStream(client.getInputStream());
-      while (exchange(fromClient, client, upstream)) {
-        requests.incrementAndGet();
+      boolean open = true;
+      while (open) {
+        open = exchange(fromClient, client, upstream);
       }
     } catch (IOException e) {
       // Either side has gone; the other learns it by the connection being closed.
@@ -291,11 +292,11 @@ public final class HttpFaultProxy implements AutoCloseable {
     ByteArrayOutputStream whole = new ByteArrayOutputStream();
     whole.write(head.getBytes(StandardCharsets.ISO_8859_1));
     copyBody(head, fromClient, whole, false);
+    requests.incrementAndGet();
     Rule rule = rules.stream().filter(r -> r.strikes(request)).findFirst().orElse(null);
     Effect effect = rule == null ? null : rule.effect;
     Thread.sleep(latency.plus(rule == null ? Duration.ZERO : rule.delay).toMillis());
     if (effect == Effect.CUT) {
-      requests.incrementAndGet();
       return false;
     }
     if (effect != null && effect.status != null) {
@@ -315,11 +316,9 @@ public final class HttpFaultProxy implements AutoCloseable {
       copyBody(answered, fromServer, answer, true);
     }
     if (effect == Effect.LOSE_ANSWER) {
-      requests.incrementAndGet();
       return false;
     }
     if (effect == Effect.CUT_ANSWER) {
-      requests.incrementAndGet();
       toClient.write(answer.toByteArray(), 0, answer.size() - CUT_BYTES);
       toClient.flush();
       return false;

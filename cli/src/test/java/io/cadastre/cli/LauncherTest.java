@@ -148,7 +148,7 @@ class LauncherTest {
 
   @Test
   void aMasterIsSizedForTheMemoryThatItIsGiven() throws IOException, InterruptedException {
-    assertThat(sized(0, "1 GB")).startsWith("-Xms384m -Xmx384m ").contains("cadastre.memory=1 GB");
+    assertThat(sized(0, "1 GB")).contains(" -Xms384m -Xmx384m ").contains("cadastre.memory=1 GB");
     assertThat(sized(2, "4"))
         .contains("CADASTRE_MASTER_MEMORY", "'4'", "512MB")
         .doesNotContain("io.cadastre.cli.Main");

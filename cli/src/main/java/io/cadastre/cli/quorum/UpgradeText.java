@@ -33,7 +33,7 @@ final class UpgradeText {
             + ".",
         "Some features and fixes wait for level "
             + status.getSupportedLevel()
-            + "; see the upgrade notes. `cadastre quorum finalize-upgrade` raises the level.");
+            + "; see the changelog. `cadastre quorum finalize-upgrade` raises the level.");
   }
 
   static Json json(UpgradeStatus status) {

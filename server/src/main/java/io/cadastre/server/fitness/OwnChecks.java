@@ -12,25 +12,14 @@ import java.io.FileInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 
 /** The checks of this master's own volumes and threads. Each method is one attempt of a probe. */
 final class OwnChecks implements AutoCloseable {
-  /** One caller then gets fewer than two writes a second. */
-  private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-
-  /** Slow writes that take this long together have stalled the volume for a quarter of the time. */
-  private static final long STALLED_NANOS = TimeUnit.MILLISECONDS.toNanos(1_250);
-
-  /** A volume between the two limits is not slow, but neither is it clearly better. */
-  private static final long FAST_NANOS = SLOW_NANOS / 4;
-
   private final JournalMember journal;
   private final MasterRole role;
   private final DiskWatch disk;
@@ -61,13 +50,11 @@ final class OwnChecks implements AutoCloseable {
     auditVolume = audit.directory().map(directory -> new ScratchFile(directory, false));
   }
 
-  List<Probe> probes(Rules rules, Pauses pauses, Probe.Attempt clock) {
+  List<Probe> probes(Rules rules, Pauses pauses, VolumeSpeed speed, Probe.Attempt clock) {
     BiFunction<FitnessCheck, Probe.Attempt, Probe> probe =
         (check, attempt) -> new Probe(check, "", rules, pauses, attempt);
-    Probe volume = probe.apply(FitnessCheck.VOLUME, this::volume);
     return List.of(
-        volume,
-        probe.apply(FitnessCheck.SLOW_VOLUME, () -> speed(volume)),
+        probe.apply(FitnessCheck.VOLUME, () -> volume(speed)),
         probe.apply(FitnessCheck.DISK_SPACE, this::diskSpace),
         probe.apply(FitnessCheck.APPLIER, this::applier),
         probe.apply(FitnessCheck.WORKERS, this::workers),
@@ -77,8 +64,17 @@ final class OwnChecks implements AutoCloseable {
         probe.apply(FitnessCheck.CLOCK, clock));
   }
 
+  private Outcome volume(VolumeSpeed speed) throws IOException {
+    speed.begin(System.nanoTime());
+    try {
+      return writeToVolumes();
+    } finally {
+      speed.end(System.nanoTime());
+    }
+  }
+
   /** The Raft log may have a volume of its own. */
-  private Outcome volume() throws IOException {
+  private Outcome writeToVolumes() throws IOException {
     Optional<Path> lost = files.lost();
     // An update that replaces a file need not be atomic, so one miss proves nothing.
     if (lost.isPresent() && misses.incrementAndGet() == 2) {
@@ -104,22 +100,6 @@ final class OwnChecks implements AutoCloseable {
       volume.write();
     }
     return Outcome.PASSED;
-  }
-
-  /** A mean or a median would miss a volume that stalls in bursts, and is fast in between. */
-  static Outcome speed(Probe volume) {
-    List<Long> durations = volume.durations();
-    long total = 0;
-    long stalled = 0;
-    for (long nanos : durations) {
-      total += nanos;
-      stalled += nanos >= SLOW_NANOS ? nanos : 0;
-    }
-    if (stalled >= STALLED_NANOS) {
-      long longest = TimeUnit.NANOSECONDS.toMillis(Collections.max(durations));
-      return Outcome.failed("up to " + longest + " ms for a write");
-    }
-    return stalled == 0 && total < durations.size() * FAST_NANOS ? Outcome.PASSED : Outcome.UNKNOWN;
   }
 
   /** The voters' disks fill together, so one that is just above the minimum is no better. */

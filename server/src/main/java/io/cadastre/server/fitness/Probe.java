@@ -164,10 +164,4 @@ final class Probe {
   Finding passing(long sinceNanos, long lastNanos) {
     return new Finding(check, subject, false, sinceNanos, lastNanos, "");
   }
-
-  /** The durations of the latest attempts; empty until there are enough. */
-  List<Long> durations() {
-    List<Long> durations = state.durations();
-    return durations.size() < SAMPLES ? List.of() : Collections.unmodifiableList(durations);
-  }
 }

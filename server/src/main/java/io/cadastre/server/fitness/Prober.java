@@ -29,6 +29,7 @@ final class Prober implements AutoCloseable {
   private final Set<FitnessCheck> disabled;
   private final Executor threads;
   private final OwnChecks checks;
+  private final VolumeSpeed speed;
   private final List<Probe> own;
   private final PortProbes ports;
   private final StoreProbes stores;
@@ -49,8 +50,9 @@ final class Prober implements AutoCloseable {
     this.disabled = settings.disabled();
     this.threads = threads;
     this.checks = new OwnChecks(parts, fatal);
+    this.speed = new VolumeSpeed(rules, pauses);
     this.own =
-        checks.probes(rules, pauses, clocks::check).stream()
+        checks.probes(rules, pauses, speed, clocks::check).stream()
             .filter(probe -> !disabled.contains(probe.check()))
             .toList();
     this.ports = new PortProbes(rules, pauses, reports);
@@ -121,6 +123,7 @@ final class Prober implements AutoCloseable {
   List<Finding> findings(List<Standing> others, long now) {
     List<Finding> all = new ArrayList<>();
     own.forEach(probe -> probe.finding(now).ifPresent(all::add));
+    speed.finding(now).ifPresent(all::add);
     all.addAll(StoreSchedules.findings(stores.schedules(), others, now));
     all.removeIf(finding -> disabled.contains(finding.check()));
     return all;

@@ -53,8 +53,7 @@ record Rules(Duration timeout) {
   /** How long a check must fail before that is a problem. */
   long waitNanos(FitnessCheck check) {
     return switch (check) {
-      // One slow write counts against a volume until five more have followed.
-      case COMMITS, SLOW_VOLUME -> LONG_WAIT * timeout.toNanos();
+      case COMMITS -> LONG_WAIT * timeout.toNanos();
       case APPLIER, STORE, SLOW_STORE -> timeout.toNanos() * 3 / 2;
       default -> timeout.toNanos();
     };
@@ -68,12 +67,12 @@ record Rules(Duration timeout) {
   }
 
   /**
-   * A check that fails again within this time keeps failing until it has passed for as long. The
-   * exceptions already judge several attempts together, or have too few attempts.
+   * A check that fails again within this time keeps failing until it has passed for as long. A
+   * store gets too few attempts for that.
    */
   long relapseNanos(FitnessCheck check) {
     return switch (check) {
-      case SLOW_VOLUME, STORE, SLOW_STORE -> 0;
+      case STORE, SLOW_STORE -> 0;
       default -> 2 * timeout.toNanos();
     };
   }

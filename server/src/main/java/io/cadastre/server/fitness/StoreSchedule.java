@@ -8,8 +8,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Decides when this master probes one mount. Requests cost money, so it earns one probe a minute,
- * spends every second one on routine, and saves up a few for when something fails.
+ * Decides when this master probes one mount. Requests cost money, so a probe is either routine, or
+ * has a cause: a request that has failed, or a new result of another voter. No budget limits the
+ * second kind, because earlier failures would use it up.
  *
  * <p>A handover takes three probes. The leader fails one, another voter passes one, and the leader
  * fails again. That order rules out a short outage of the store itself.
@@ -17,12 +18,10 @@ import java.util.function.LongSupplier;
  * <p>Each request gives two findings: whether the store has responded, and whether it was quick.
  */
 final class StoreSchedule {
-  private static final long COST_NANOS = TimeUnit.MINUTES.toNanos(1);
-  private static final long ROUTINE_NANOS = 2 * COST_NANOS;
-  private static final int MAX_SAVED = 5;
+  private static final long ROUTINE_NANOS = TimeUnit.MINUTES.toNanos(2);
 
-  /** Requests can fail all the time for reasons that do not concern the root. */
-  private static final int KEPT_FOR_FAILURES = 2;
+  /** A store that has just failed may soon work again, so the pause grows up to this. */
+  private static final long MAX_FAILING_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final Probe probe;
   private final Probe speed;
@@ -30,7 +29,6 @@ final class StoreSchedule {
   private final long slowNanos;
   private final long waitNanos;
   private final long proofNanos;
-  private long paidUntilNanos;
   private long seenFailures;
   private long startNanos;
 
@@ -47,7 +45,6 @@ final class StoreSchedule {
     this.slowNanos = rules.timeout().toNanos();
     this.waitNanos = rules.waitNanos(FitnessCheck.STORE);
     this.proofNanos = rules.proofNanos(FitnessCheck.STORE);
-    this.paidUntilNanos = now;
     this.startNanos = checked ? now : now - ROUTINE_NANOS;
   }
 
@@ -68,41 +65,35 @@ final class StoreSchedule {
     speed.add(outcome, now - requestNanos, now);
   }
 
-  /** Returns whether a probe is due, and if so pays for it. */
+  /** Returns whether a probe is due, which the caller must then start. */
   boolean take(List<Standing> others, boolean leads, long now) {
     long failed = failures.getAsLong();
-    if (!probe.isIdleFor(0, now) || saved(now) < 1 || !isDue(failed, others, leads, now)) {
+    if (!probe.isIdleFor(waitNanos, now) || !isDue(failed, others, leads, now)) {
       return false;
     }
-    paidUntilNanos = (paidUntilNanos - now > 0 ? paidUntilNanos : now) + COST_NANOS;
     seenFailures = failed;
     startNanos = now;
     return true;
   }
 
-  private long saved(long now) {
-    return (MAX_SAVED * COST_NANOS - Math.max(0, paidUntilNanos - now)) / COST_NANOS;
+  private boolean isDue(long failed, List<Standing> others, boolean leads, long now) {
+    Optional<Finding> broken = failure(probe, now);
+    Optional<Finding> failure = broken.or(() -> failure(speed, now));
+    long pause =
+        failure
+            .map(one -> Math.min(one.spanNanos() / 3, MAX_FAILING_PAUSE_NANOS))
+            .orElse(ROUTINE_NANOS);
+    return now - startNanos >= pause
+        || (failed != seenFailures && broken.isEmpty())
+        || awaitsProof(probe, others, now)
+        || awaitsProof(speed, others, now)
+        || (leads && failure.filter(one -> hasPassedSince(one, others)).isPresent());
   }
 
-  private boolean isDue(long failed, List<Standing> others, boolean leads, long now) {
-    Optional<Finding> failure = failure(probe, now).or(() -> failure(speed, now));
-    if (failure.isPresent()) {
-      boolean undecided =
-          failure.get().spanNanos() < waitNanos
-              || (leads && others.stream().anyMatch(one -> one.pass(failure.get()).isPresent()));
-      if (now - startNanos >= (undecided ? waitNanos : COST_NANOS)) {
-        return true;
-      }
-    }
-    if (failure(probe, now).isPresent()) {
-      return false;
-    }
-    return now - startNanos >= ROUTINE_NANOS
-        || (failed != seenFailures
-            && saved(now) > KEPT_FOR_FAILURES
-            && probe.isIdleFor(waitNanos, now))
-        || awaitsProof(probe, others, now)
-        || (failure.isEmpty() && awaitsProof(speed, others, now));
+  private static boolean hasPassedSince(Finding failure, List<Standing> others) {
+    return others.stream()
+        .flatMap(other -> other.pass(failure).stream())
+        .anyMatch(pass -> pass.lastNanos() - failure.lastNanos() > 0);
   }
 
   private static Optional<Finding> failure(Probe of, long now) {

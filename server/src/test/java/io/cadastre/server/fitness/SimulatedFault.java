@@ -30,7 +30,7 @@ record SimulatedFault(Kind kind, int voter, double from, double until, int first
   enum Kind {
     FROZEN_VOLUME(FitnessCheck.VOLUME, 10),
     FAILING_VOLUME(FitnessCheck.VOLUME, 10),
-    SLOW_VOLUME(FitnessCheck.SLOW_VOLUME, 20),
+    SLOW_VOLUME(FitnessCheck.SLOW_VOLUME, 15),
     STALLING_VOLUME(FitnessCheck.SLOW_VOLUME, 25),
     FULL_DISK(FitnessCheck.DISK_SPACE, 10),
     HUNG_APPLIER(FitnessCheck.APPLIER, 20),
@@ -129,7 +129,7 @@ record SimulatedFault(Kind kind, int voter, double from, double until, int first
   }
 
   static void repair(Voter voter) {
-    voter.behavior.replaceAll((check, old) -> check == FitnessCheck.SLOW_VOLUME ? old : WORKS);
+    voter.behavior.replaceAll((check, old) -> WORKS);
     voter.cut.clear();
     voter.store = mount -> WORKS;
     voter.port = WORKS;

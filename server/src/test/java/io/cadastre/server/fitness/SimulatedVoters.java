@@ -99,6 +99,7 @@ final class SimulatedVoters {
     private final List<StoreSchedule> mounts = new ArrayList<>();
     private final List<Attempt> running = new ArrayList<>();
     private final Pauses pauses = new Pauses(now);
+    private final VolumeSpeed speed = new VolumeSpeed(RULES, pauses);
     private final CpuMeter cpu = new CpuMeter();
     private final LeaderProbe leaderProbe = new LeaderProbe(RULES, pauses, null);
     private final Reports reports;
@@ -117,11 +118,12 @@ final class SimulatedVoters {
         behavior.put(check, Behavior.WORKS);
         probes.put(check, new Probe(check, "", RULES, pauses, null));
       }
-      List.of(FitnessCheck.STORE, FitnessCheck.SLOW_STORE, FitnessCheck.PORTS)
+      List.of(
+              FitnessCheck.STORE,
+              FitnessCheck.SLOW_STORE,
+              FitnessCheck.SLOW_VOLUME,
+              FitnessCheck.PORTS)
           .forEach(probes::remove);
-      behavior.put(
-          FitnessCheck.SLOW_VOLUME,
-          nanos -> Optional.of(OwnChecks.speed(probes.get(FitnessCheck.VOLUME))));
       IntStream.range(0, mountCount).forEach(this::mount);
       peers = members.stream().filter(member -> !member.name().equals(name)).toList();
       reports = new Reports(name, RULES);
@@ -156,6 +158,7 @@ final class SimulatedVoters {
     private List<Finding> findings(List<Standing> others, long time) {
       List<Finding> all = new ArrayList<>();
       probes.values().forEach(probe -> probe.finding(time).ifPresent(all::add));
+      speed.finding(time).ifPresent(all::add);
       all.addAll(StoreSchedules.findings(mounts, others, time));
       return all;
     }
@@ -213,6 +216,9 @@ final class SimulatedVoters {
       if (outcome.isPresent()) {
         if (attempt.schedule() != null) {
           attempt.schedule().timed(outcome.get().equals(Outcome.PASSED), nanos, now);
+        }
+        if (attempt.probe().check() == FitnessCheck.VOLUME) {
+          speed.end(now);
         }
         attempt.probe().end(outcome.get(), now);
       }
@@ -288,6 +294,9 @@ final class SimulatedVoters {
 
     private void start(Attempt attempt) {
       attempt.probe().begin(now);
+      if (attempt.probe().check() == FitnessCheck.VOLUME) {
+        speed.begin(now);
+      }
       if (!ends(attempt)) {
         running.add(attempt);
       }

@@ -35,7 +35,7 @@ class WatchdogTest {
       List.of(
           new Fault(VOLUME, HANGS, 4.5),
           new Fault(VOLUME, FAILS, 4.5),
-          new Fault(VOLUME, takes(0.8), 16),
+          new Fault(VOLUME, takes(0.8), 6),
           new Fault(DISK_SPACE, FAILS, 4.5),
           new Fault(APPLIER, HANGS, 11.5),
           new Fault(WORKERS, HANGS, 5.5),
@@ -130,7 +130,32 @@ class WatchdogTest {
         nanos ->
             Optional.of(Outcome.PASSED)
                 .filter(unused -> (cluster.now - start) % (5 * SECOND) > 5 * SECOND / 2));
-    assertThat(cluster.awaitChange()).isLessThan(20);
+    assertThat(cluster.awaitChange()).isLessThan(12);
+  }
+
+  @SeededTest({1, 2, 3, 4, 5})
+  void aVolumeThatCompletesWritesOnlyEveryThreeSecondsSoonLosesLeadership(long seed) {
+    SimulatedVoters cluster = busy(3, seed);
+    long start = cluster.now;
+    long cycle = 29 * SECOND / 10;
+    cluster.leader.behavior.put(
+        VOLUME,
+        nanos ->
+            Optional.of(Outcome.PASSED)
+                .filter(unused -> (cluster.now - start) % cycle > cycle - SECOND / 10));
+    assertThat(cluster.awaitChange()).isLessThan(5.5);
+  }
+
+  @SeededTest({1, 2, 3})
+  void singleStallsOfAVolumeMoveNothing(long seed) {
+    SimulatedVoters cluster = busy(3, seed);
+    for (int stall = 0; stall < 20; stall++) {
+      cluster.leader.behavior.put(VOLUME, HANGS);
+      cluster.run(cluster.random(2.9));
+      cluster.leader.behavior.put(VOLUME, WORKS);
+      cluster.run(6 + cluster.random(5));
+    }
+    assertThat(cluster.changes).isEmpty();
   }
 
   @Test
@@ -183,25 +208,72 @@ class WatchdogTest {
     }
   }
 
-  @SeededTest
-  void storeProbesStayWithinOneAMinute(long seed) {
+  @SeededTest({1, 2, 3, 4, 5})
+  void earlierFailuresOfAStoreDoNotDelayAHandover(long seed) {
     SimulatedVoters cluster = busy(3, seed);
-    long start = cluster.now;
+    for (int outage = 0; outage < 6; outage++) {
+      cluster.voters.forEach(voter -> voter.behavior.put(STORE, FAILS));
+      cluster.run(10 + cluster.random(10));
+      cluster.voters.forEach(voter -> voter.behavior.put(STORE, WORKS));
+      cluster.run(10 + cluster.random(10));
+    }
+    assertThat(cluster.changes).isEmpty();
+    cluster.leader.behavior.put(STORE, FAILS);
+    assertThat(cluster.awaitChange()).isLessThan(11);
+  }
+
+  @SeededTest({1, 2, 3})
+  void aVoterWhoseStoreHasReturnedTakesOverWithoutDelay(long seed) {
+    SimulatedVoters cluster = busy(3, seed);
+    Voter repaired = cluster.voters.get(1);
+    cluster.voters.get(2).behavior.put(STORE, FAILS);
+    repaired.behavior.put(STORE, FAILS);
+    cluster.run(600 + cluster.random(60));
+    repaired.behavior.put(STORE, WORKS);
+    cluster.leader.behavior.put(STORE, FAILS);
+    assertThat(cluster.awaitChange()).isLessThan(11);
+    assertThat(cluster.leader).isSameAs(repaired);
+  }
+
+  @SeededTest
+  void aStoreThatWorksIsProbedEveryTwoMinutesAndOneThatStaysDownEveryMinute(long seed) {
+    SimulatedVoters cluster = busy(3, seed);
     cluster.voters.forEach(voter -> voter.storeProbes.clear());
     cluster.run(20 * 60);
     assertThat(cluster.voters).allSatisfy(voter -> assertThat(voter.storeProbes).hasSize(10));
-    while (cluster.now - start < 40 * 60 * SECOND) {
+
+    cluster.voters.forEach(voter -> voter.storeProbes.clear());
+    cluster.setAll(STORE, FAILS);
+    cluster.run(20 * 60);
+    assertThat(cluster.voters)
+        .allSatisfy(voter -> assertThat(voter.storeProbes).hasSizeBetween(20, 35));
+  }
+
+  @Test
+  void aLeaderThatCannotHandOverDoesNotKeepProbingItsStore() {
+    SimulatedVoters cluster = busy(3, 1);
+    cluster.voters.subList(1, 3).forEach(voter -> voter.behavior.put(DISK_SPACE, FAILS));
+    cluster.leader.behavior.put(STORE, FAILS);
+    cluster.run(5 * 60);
+    cluster.leader.storeProbes.clear();
+    cluster.run(20 * 60);
+    assertThat(cluster.changes).isEmpty();
+    assertThat(cluster.leader.storeProbes).hasSizeLessThanOrEqualTo(40);
+  }
+
+  @SeededTest
+  void aStoreThatComesAndGoesGetsAtMostOneProbeInAWaitingTime(long seed) {
+    SimulatedVoters cluster = busy(3, seed);
+    for (long start = cluster.now; cluster.now - start < 20 * 60 * SECOND; ) {
       Voter voter = cluster.voters.get((int) cluster.random(3));
       voter.behavior.put(STORE, cluster.random(1) < 0.6 ? FAILS : WORKS);
       cluster.run(cluster.random(20));
     }
     for (Voter voter : cluster.voters) {
       List<Long> times = voter.storeProbes;
-      for (int first = 0; first < times.size(); first++) {
-        for (int last = first; last < times.size(); last++) {
-          long minutes = (times.get(last) - times.get(first)) / (60 * SECOND);
-          assertThat((long) last - first + 1).isLessThanOrEqualTo(minutes + 5);
-        }
+      for (int i = 1; i < times.size(); i++) {
+        assertThat(times.get(i) - times.get(i - 1))
+            .isGreaterThanOrEqualTo(SimulatedVoters.RULES.waitNanos(STORE));
       }
     }
   }

@@ -3,6 +3,7 @@ package io.cadastre.server.sync.freshness;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.journal.store.SyncRow;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.cache.DirectoryState;
@@ -105,15 +106,18 @@ public record Backlog(SyncRules rules, Marks marks, KeyHistory keys, CreatedDire
         names);
   }
 
-  /** Whether everything below a directory was loaded once, or was created by the cluster. */
+  /**
+   * Whether a directory is in a subtree that was loaded completely, however it has arrived there.
+   * The mark of an ancestor does not cover a renamed directory, but its new entries are wanted too.
+   */
   public boolean isComplete(AppliedView view, MountPoint mount, NamespacePath path) {
     return rules
         .directory(view, path)
         .filter(found ->
-            marks.wasLoaded(view, found, mount.path(), SyncDepth.ALL)
-                || (!path.equals(mount.path())
-                    && created.contains(found.id())
-                    && isComplete(view, mount, path.parent())))
+            marks.has(view, found.id(), PutSyncMark.Depth.ALL)
+                || found.directories().stream()
+                    .skip(mount.path().depth())
+                    .anyMatch(above -> marks.has(view, above.id(), PutSyncMark.Depth.ALL)))
         .isPresent();
   }
 

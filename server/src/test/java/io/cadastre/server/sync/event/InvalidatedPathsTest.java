@@ -8,6 +8,7 @@ import io.cadastre.client.ListOptions;
 import io.cadastre.client.ListStream;
 import io.cadastre.client.LoadOptions;
 import io.cadastre.client.MetadataClient;
+import io.cadastre.client.MountChanges;
 import io.cadastre.client.MountOptions;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.memory.MemoryBound;
@@ -154,6 +155,17 @@ class InvalidatedPathsTest {
       write(last);
       await().until(() -> isKnown(last));
     }
+  }
+
+  @Test
+  void aNewDirectoryIsLoadedBelowADirectoryThatWasRenamed() {
+    startLoaded();
+    client.updateMount("/m", MountChanges.NONE.withWritable(true));
+    client.rename("/m/a", "/m/moved", false);
+    write("moved/b/new/file");
+    awaitAPass();
+    awaitAPass();
+    assertThat(isKnown("moved/b/new/file")).isTrue();
   }
 
   @Test

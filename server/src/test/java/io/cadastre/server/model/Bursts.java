@@ -102,6 +102,7 @@ final class Bursts {
       // The syncs after a difference reach the directories above the change.
       if (!free
           || due
+          || Effects.movesRetainedNames(namespace, change)
           || namespace.leftOut(change).isPresent()
           || namespace.copy().applyOnce(change).metDifference()) {
         return false;

@@ -85,7 +85,27 @@ final class Effects {
         any = true;
       }
     }
+    if (movesRetainedNames(namespace, change)) {
+      SyncModel.compare(namespace, change.path(), SyncModel.Depth.ALL, SyncModel.Scope.ALL);
+      any = true;
+    }
     return any;
+  }
+
+  /** Whether a rename first compares its whole source, because a deleted name may have returned. */
+  static boolean movesRetainedNames(Namespace namespace, Change change) {
+    StoreModel store = namespace.storeOf(change.path());
+    Inode source = namespace.find(change.path());
+    String prefix = change.path() + "/";
+    return change instanceof Change.Move
+        && !change.comparedPaths().isEmpty()
+        && store != null
+        && store.writable
+        && source != null
+        && source.directory
+        && namespace.retained.entrySet().stream()
+            .filter(name -> !name.getValue().isEmpty())
+            .anyMatch(name -> name.getKey().startsWith(prefix) && !name.getKey().equals(prefix));
   }
 
   static void load(Namespace namespace, Step.Load load) {

@@ -32,10 +32,11 @@
        (into [] cat)))
 
 (defn- pause
-  "The longest time without a write that counts, between the injection of a fault and the start of its repair."
+  "The longest time without a write that counts, between the injection of a fault and the start of its repair. An operation
+  that began earlier does not count, because it may only have been waiting to send its request again."
   [fault writes from to]
   (let [{:keys [store? throttles?]} (traits fault)
-        times (sort (for [write writes :when (and (< from (:to write) to) (or (not store?) (on-mount? write)))] (:to write)))
+        times (sort (for [write writes :when (and (< from (:from write) (:to write) to) (or (not store?) (on-mount? write)))] (:to write)))
         points (concat [from] (cond-> times throttles? steady) [to])
         gaps (map - (rest points) points)]
     {:pause-ms (quot (reduce max gaps) 1000000)

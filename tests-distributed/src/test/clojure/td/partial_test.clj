@@ -42,6 +42,11 @@
     (is (= [] (resuming :slow-disk 69)))
     (is (= ["paused for over 60 s"] (resuming :slow-disk 73)))))
 
+(deftest an-operation-from-before-the-fault-does-not-end-a-pause
+  (let [[begun ended] (call "/b" 25 :ok {:answer {:changed true}})
+        early [(assoc begun :time 9000000000) ended]]
+    (is (= ["paused for over 20 s"] (problems :frozen-volume :leader nil (writes "/a" 0 12) early (writes "/a" 40 110))))))
+
 (deftest writes-that-resume-only-after-the-repair-do-not-count
   (is (= ["writes did not resume"] (problems :frozen-logs :follower nil (writes "/a" 0 95) (writes "/a" 101 110)))))
 

@@ -16,7 +16,8 @@ import java.util.function.Predicate;
  *
  * <p>An overload can follow leadership from master to master. So each attempt doubles how long the
  * same check must fail before this master tries again, and one doubling is undone every ten
- * minutes.
+ * minutes. A mount that is lost on one host is more common than such an overload, so a doubling for a
+ * mount is also undone if the successor has not met the problem.
  */
 final class Handovers {
   private static final long DECAY_NANOS = Duration.ofMinutes(10).toNanos();
@@ -42,6 +43,9 @@ final class Handovers {
   private final Map<FitnessCheck, Attempts> attempts = new EnumMap<>(FitnessCheck.class);
   private Order order;
 
+  /** The last order for a mount's problem, until it is known whether it has cured that problem. */
+  private Order ended;
+
   Handovers(Rules rules) {
     this.rules = rules;
   }
@@ -55,7 +59,11 @@ final class Handovers {
    */
   Optional<Order> next(long now, long term, Standing own, List<Standing> others, int voters) {
     if (order != null && order.term() != term) {
+      ended = order.problem().isOfMount() ? order : null;
       order = null;
+    }
+    if (ended != null) {
+      reviewEnded(term != 0, own, others);
     }
     if (term == 0 || (order != null && order.renounced()) || own.failures().isEmpty()) {
       return Optional.empty();
@@ -69,6 +77,19 @@ final class Handovers {
         .filter(choice -> isDue(now, choice.problem()))
         .min(preference())
         .map(choice -> start(now, term, choice));
+  }
+
+  private void reviewEnded(boolean leads, Standing own, List<Standing> others) {
+    Finding problem = ended.problem();
+    boolean followed =
+        others.stream().anyMatch(one -> one.name().equals(ended.successor()) && one.shares(problem));
+    if (leads && !followed && !own.shares(problem)) {
+      attempts.computeIfPresent(
+          problem.check(), (check, known) -> new Attempts(known.count() - 1, known.lastNanos()));
+    }
+    if (leads || followed) {
+      ended = null;
+    }
   }
 
   /** A leader that cannot write still serves reads, so it stays if no election can succeed. */

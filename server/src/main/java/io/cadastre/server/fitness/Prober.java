@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -96,8 +97,15 @@ final class Prober implements AutoCloseable {
     List<Probe> periodic = new ArrayList<>(own);
     periodic.addAll(ports.all().values());
     leaderProbe.follow(checksPorts ? leader : "").ifPresent(periodic::add);
-    periodic.stream().filter(probe -> probe.isIdleFor(PERIOD_NANOS, now)).forEach(this::start);
+    periodic.stream().filter(probe -> probe.isIdleFor(periodNanos(probe), now)).forEach(this::start);
     StoreSchedules.due(stores.schedules(), others, leads, now).forEach(this::start);
+  }
+
+  /** With a fixed period, the writes could keep missing the stalls of a throttled volume. */
+  private static long periodNanos(Probe probe) {
+    return probe.check() == FitnessCheck.VOLUME
+        ? ThreadLocalRandom.current().nextLong(PERIOD_NANOS / 2, PERIOD_NANOS)
+        : PERIOD_NANOS;
   }
 
   private void start(Probe probe) {

@@ -359,7 +359,7 @@ final class SimulatedVoters {
     vacantNanos = now;
   }
 
-  private void lead(Voter next) {
+  void lead(Voter next) {
     leader = next;
     term++;
     changes.add(now);

@@ -222,6 +222,32 @@ class WatchdogTest {
     assertThat(cluster.awaitChange()).isLessThan(11);
   }
 
+  @SeededTest({1, 2})
+  void aStoreThatOneVoterLosesRepeatedlyCausesEquallyQuickHandovers(long seed) {
+    SimulatedVoters cluster = busy(3, seed);
+    Voter unlucky = cluster.leader;
+    for (int fault = 0; fault < 5; fault++) {
+      unlucky.behavior.put(STORE, FAILS);
+      assertThat(cluster.awaitChange()).as("fault %d", fault).isLessThan(11);
+      unlucky.behavior.put(STORE, WORKS);
+      cluster.run(10);
+      cluster.lead(unlucky);
+      cluster.run(5);
+    }
+  }
+
+  @SeededTest
+  void aStoreThatFailsForWhicheverVoterLeadsSoonStopsMovingLeadership(long seed) {
+    SimulatedVoters cluster = busy(3, seed);
+    for (Voter voter : cluster.voters) {
+      voter.store = mount -> cluster.leader == voter ? FAILS : WORKS;
+    }
+    cluster.run(20 * 60);
+    int before = cluster.changes.size();
+    cluster.run(30 * 60);
+    assertThat(cluster.changes.size() - before).isLessThanOrEqualTo(12);
+  }
+
   @SeededTest({1, 2, 3})
   void aVoterWhoseStoreHasReturnedTakesOverWithoutDelay(long seed) {
     SimulatedVoters cluster = busy(3, seed);

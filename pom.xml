@@ -48,6 +48,8 @@
     <!-- For the HTTP port. gRPC and Ratis bring copies under other package names. -->
     <netty.version>4.2.22.Final</netty.version>
     <caffeine.version>3.3.1</caffeine.version>
+    <aalto.version>1.5.0</aalto.version>
+    <stax2.version>4.4.0</stax2.version>
     <nimbus.version>10.11.2</nimbus.version>
     <jna.version>5.19.1</jna.version>
     <lz4.version>1.17.1</lz4.version>
@@ -126,6 +128,8 @@
       <dependency><groupId>software.amazon.awssdk</groupId><artifactId>bom</artifactId><version>${awssdk.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>com.azure</groupId><artifactId>azure-sdk-bom</artifactId><version>${azure.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
+      <dependency><groupId>com.fasterxml</groupId><artifactId>aalto-xml</artifactId><version>${aalto.version}</version></dependency>
+      <dependency><groupId>org.codehaus.woodstox</groupId><artifactId>stax2-api</artifactId><version>${stax2.version}</version></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></dependency>
       <dependency><groupId>net.java.dev.jna</groupId><artifactId>jna</artifactId><version>${jna.version}</version></dependency>

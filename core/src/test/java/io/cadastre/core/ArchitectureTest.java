@@ -39,6 +39,8 @@ class ArchitectureTest {
           "io.cadastre.core.path",
           "javax.crypto..",
           "javax.xml.stream",
+          "com.fasterxml.aalto..",
+          "org.codehaus.stax2",
           "io.cadastre.core.config",
           "io.cadastre.core.error");
 

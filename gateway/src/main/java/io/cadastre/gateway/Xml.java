@@ -2,11 +2,8 @@ package io.cadastre.gateway;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.cadastre.core.bucket.XmlReaders;
-import java.io.Reader;
-import java.io.StringReader;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
+import io.cadastre.core.bucket.XmlReader;
+import java.io.ByteArrayInputStream;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.util.ArrayDeque;
@@ -14,9 +11,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.regex.Pattern;
-import javax.xml.stream.XMLStreamConstants;
 import javax.xml.stream.XMLStreamException;
-import javax.xml.stream.XMLStreamReader;
 
 /** An XML element with either text or children, as in S3's documents. */
 final class Xml {
@@ -46,44 +41,31 @@ final class Xml {
    */
   static Xml parse(byte[] document, String... roots) {
     try {
-      // The JDK's parser would print encoding errors to standard error.
-      String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(document)).toString();
-      if (text.contains("<!DOCTYPE")) {
-        throw S3Error.malformedXml("The XML must not have a DTD");
-      }
-      Reader reader = new StringReader(text.startsWith("\uFEFF") ? text.substring(1) : text);
-      return read(XmlReaders.newFactory().createXMLStreamReader(reader)).children().stream()
+      return read(new XmlReader(new ByteArrayInputStream(document))).children().stream()
           .filter(root -> List.of(roots).contains(root.name))
           .findFirst()
           .orElseThrow(() -> S3Error.malformedXml("The root element must be " + roots[0]));
-    } catch (XMLStreamException | CharacterCodingException e) {
-      throw S3Error.malformedXml("The body is not well-formed XML in UTF-8: " + e.getMessage());
+    } catch (XMLStreamException e) {
+      throw S3Error.malformedXml("The body is not valid XML in UTF-8: " + e.getMessage());
     }
   }
 
-  private static Xml read(XMLStreamReader reader) throws XMLStreamException {
+  private static Xml read(XmlReader reader) throws XMLStreamException {
     Deque<Xml> open = new ArrayDeque<>(List.of(new Xml("")));
-    StringBuilder text = new StringBuilder();
     int elements = 0;
-    while (reader.hasNext()) {
-      switch (reader.next()) {
-        case XMLStreamConstants.START_ELEMENT -> {
-          if (open.size() > MAX_DEPTH || ++elements > MAX_ELEMENTS) {
-            throw S3Error.malformedXml("The XML has too many elements or levels");
-          }
-          open.push(new Xml(XmlReaders.localName(reader)));
-          text.setLength(0);
-        }
-        case XMLStreamConstants.CHARACTERS, XMLStreamConstants.CDATA ->
-            text.append(reader.getText());
-        case XMLStreamConstants.END_ELEMENT -> {
-          Xml closed = open.pop();
-          closed.text = closed.children.isEmpty() ? text.toString() : "";
-          open.element().add(closed);
-        }
-        default -> {}
+    do {
+      String child = reader.nextTag();
+      if (child == null) {
+        Xml closed = open.pop();
+        closed.text = closed.children.isEmpty() ? reader.passedText() : "";
+        open.element().add(closed);
+      } else if (open.size() > MAX_DEPTH || ++elements > MAX_ELEMENTS) {
+        throw S3Error.malformedXml("The XML has too many elements or levels");
+      } else {
+        open.push(new Xml(child));
       }
-    }
+    } while (open.size() > 1);
+    reader.finish();
     return open.element();
   }
 

@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The heap for the listing responses that all stores are receiving ({@link
- * MemoryBound#STORE_PAGES}). A page that fits is buffered, because an array is parsed fastest. Any
- * other page is parsed as it arrives, so a store that hangs in a response delays no page of an
- * ordinary size. Thread-safe.
+ * MemoryBound#STORE_PAGES}). A page that fits is buffered, and then parsed. Any other page is
+ * parsed as it arrives, so a store that hangs in a response delays no page of an ordinary size.
+ * Thread-safe.
  */
 public final class PageMemory {
   /**

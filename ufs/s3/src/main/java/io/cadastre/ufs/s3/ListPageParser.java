@@ -2,12 +2,10 @@ package io.cadastre.ufs.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cadastre.core.bucket.XmlReader;
 import io.cadastre.core.memory.PageMemory;
 import io.cadastre.ufs.objects.ListPage;
 import io.cadastre.ufs.objects.ObjectStatus;
-import io.cadastre.ufs.s3.xml.Elements;
-import io.cadastre.ufs.s3.xml.PlainElements;
-import io.cadastre.ufs.s3.xml.StaxElements;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -36,7 +34,7 @@ final class ListPageParser {
 
   private static final long SECONDS_OF_DAY = 86_400;
 
-  private final Elements elements;
+  private final XmlReader elements;
   private final List<ObjectStatus> objects = new ArrayList<>();
   private final List<String> prefixes = new ArrayList<>();
   private Boolean truncated;
@@ -44,7 +42,7 @@ final class ListPageParser {
   private boolean encoded;
   private long entriesTold;
 
-  private ListPageParser(Elements elements) {
+  private ListPageParser(XmlReader elements) {
     this.elements = elements;
   }
 
@@ -57,7 +55,8 @@ final class ListPageParser {
   static ListPage parse(InputStream body) throws XMLStreamException {
     try (PageMemory.Page page = PageMemory.ofProcess().open(body, MAX_PAGE_BYTES)) {
       Optional<byte[]> whole = page.buffer();
-      return whole.isPresent() ? parse(whole.get()) : parse(new StaxElements(page.stream()));
+      InputStream xml = whole.isPresent() ? new ByteArrayInputStream(whole.get()) : page.stream();
+      return new ListPageParser(new XmlReader(xml)).page();
     } catch (PageMemory.TooLongException e) {
       throw malformed(e.getMessage());
     } catch (IOException e) {
@@ -67,18 +66,6 @@ final class ListPageParser {
           ? malformed(tooLong.getMessage())
           : e;
     }
-  }
-
-  private static ListPage parse(byte[] page) throws XMLStreamException {
-    try {
-      return parse(new PlainElements(page));
-    } catch (XMLStreamException unusual) {
-      return parse(new StaxElements(new ByteArrayInputStream(page)));
-    }
-  }
-
-  static ListPage parse(Elements elements) throws XMLStreamException {
-    return new ListPageParser(elements).page();
   }
 
   private ListPage page() throws XMLStreamException {

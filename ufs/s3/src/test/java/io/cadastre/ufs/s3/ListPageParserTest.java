@@ -118,9 +118,9 @@ class ListPageParserTest {
 
   @Test
   void aPageWithoutBoundsIsRefused() {
-    assertThatThrownBy(() -> page(" ".repeat(16 << 20)))
+    assertThatThrownBy(() -> page("<Other/>".repeat(2 << 20)))
         .isInstanceOf(XMLStreamException.class)
-        .hasMessageContaining("is longer than");
+        .hasMessageContaining("it is longer than");
   }
 
   @Test

@@ -52,6 +52,7 @@
     <stax2.version>4.4.0</stax2.version>
     <nimbus.version>10.11.2</nimbus.version>
     <jna.version>5.19.1</jna.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <lz4.version>1.17.1</lz4.version>
     <metrics.version>4.2.40</metrics.version>
     <picocli.version>4.7.7</picocli.version>
@@ -133,6 +134,7 @@
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></dependency>
       <dependency><groupId>net.java.dev.jna</groupId><artifactId>jna</artifactId><version>${jna.version}</version></dependency>
+      <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>${nimbus.version}</version></dependency>
       <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version></dependency>
       <dependency>

@@ -71,7 +71,17 @@ class ArchitectureTest {
           "javax.naming..",
           "javax.net.ssl..",
           "javax.security.auth.x500..",
+          "org.bouncycastle..",
           "org.slf4j..");
+
+  /** The Java client does not have it, and loading its signed jars delays a command. */
+  @ArchTest
+  static final ArchRule BOUNCY_CASTLE_ONLY_MAKES_CERTIFICATES =
+      noClasses()
+          .that()
+          .doNotHaveSimpleName("CertificateMaker")
+          .should()
+          .dependOnClassesThat(resideInAPackage("org.bouncycastle.."));
 
   @ArchTest
   static final ArchRule FILE =

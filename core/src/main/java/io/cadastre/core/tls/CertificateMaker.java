@@ -1,15 +1,10 @@
 package io.cadastre.core.tls;
 
-import static io.cadastre.core.tls.Der.objectId;
-import static io.cadastre.core.tls.Der.value;
-
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -18,27 +13,44 @@ import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
-import java.security.Signature;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Date;
 import java.util.List;
+import org.bouncycastle.asn1.ASN1Encodable;
+import org.bouncycastle.asn1.ASN1IA5String;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.DEROctetString;
+import org.bouncycastle.asn1.DERUTF8String;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x500.X500NameBuilder;
+import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
+import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.ContentSigner;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /**
- * Makes the certificates of a cluster: a CA, and what it signs. Keys are elliptic, on P-256. The
- * form is that of RFC 5280.
+ * Makes the certificates of a cluster: a CA, and what it signs. Keys are elliptic, on P-256. It
+ * needs Bouncy Castle, which is optional for the users of this module.
  */
 public final class CertificateMaker {
-  private static final byte[] SIGNED = value(Der.SEQUENCE, objectId("1.2.840.10045.4.3.2"));
-  private static final byte[] TRUE = {1, 1, (byte) 0xff};
-
   /** For hosts whose clocks differ. */
   private static final Duration EARLIER = Duration.ofMinutes(5);
 
@@ -81,21 +93,15 @@ public final class CertificateMaker {
   public static CertificateMaker create(String name, Duration life)
       throws GeneralSecurityException {
     KeyPair keys = keys();
-    byte[] subject = name(name, List.of());
-    List<byte[]> extensions = new ArrayList<>();
-    extensions.add(extension("2.5.29.19", true, value(Der.SEQUENCE, TRUE)));
-    // keyCertSign and cRLSign.
-    extensions.add(extension("2.5.29.15", true, value(Der.BIT_STRING, new byte[] {1, 6})));
-    X509Certificate certificate =
-        sign(
-            subject,
-            subject,
-            keys.getPublic(),
-            keys.getPublic(),
-            keys.getPrivate(),
-            life,
-            extensions);
-    return new CertificateMaker(new Issued(certificate, keys.getPrivate()));
+    X500Name subject = name(name, List.of());
+    X509v3CertificateBuilder certificate = unsigned(subject, subject, keys.getPublic(), life);
+    extend(certificate, Extension.basicConstraints, true, new BasicConstraints(true));
+    extend(
+        certificate,
+        Extension.keyUsage,
+        true,
+        new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
+    return new CertificateMaker(sign(certificate, keys, keys));
   }
 
   public Issued authority() {
@@ -105,42 +111,43 @@ public final class CertificateMaker {
   /** Of a master: for its host, as server and as client. */
   public Issued master(String name, List<String> hosts, Duration life)
       throws GeneralSecurityException {
-    List<byte[]> names = new ArrayList<>();
+    List<GeneralName> names = new ArrayList<>();
     for (String host : hosts) {
       names.add(host(host));
     }
     return issue(
         name(name, List.of()),
+        names,
         life,
-        extension("2.5.29.17", false, value(Der.SEQUENCE, names.toArray(byte[][]::new))),
-        // serverAuth, clientAuth.
-        usages("1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.2"));
+        KeyPurposeId.id_kp_serverAuth,
+        KeyPurposeId.id_kp_clientAuth);
   }
 
   /** Of somebody who calls: CN is the user, each O a group. */
   public Issued user(String user, List<String> groups, Duration life)
       throws GeneralSecurityException {
-    return issue(name(user, groups), life, usages("1.3.6.1.5.5.7.3.2"));
+    return issue(name(user, groups), List.of(), life, KeyPurposeId.id_kp_clientAuth);
   }
 
-  private Issued issue(byte[] subject, Duration life, byte[]... more)
+  private Issued issue(
+      X500Name subject, List<GeneralName> hosts, Duration life, KeyPurposeId... purposes)
       throws GeneralSecurityException {
     KeyPair keys = keys();
-    List<byte[]> extensions = new ArrayList<>(Arrays.asList(more));
-    extensions.add(extension("2.5.29.19", true, value(Der.SEQUENCE)));
-    // digitalSignature.
-    extensions.add(
-        extension("2.5.29.15", true, value(Der.BIT_STRING, new byte[] {7, (byte) 0x80})));
-    X509Certificate certificate =
-        sign(
-            authority.certificate().getSubjectX500Principal().getEncoded(),
-            subject,
-            keys.getPublic(),
-            authority.certificate().getPublicKey(),
-            authority.key(),
-            withinAuthority(life),
-            extensions);
-    return new Issued(certificate, keys.getPrivate());
+    X509Certificate ca = authority.certificate();
+    X500Name issuer = X500Name.getInstance(ca.getSubjectX500Principal().getEncoded());
+    X509v3CertificateBuilder certificate =
+        unsigned(issuer, subject, keys.getPublic(), withinAuthority(life));
+    if (!hosts.isEmpty()) {
+      extend(
+          certificate,
+          Extension.subjectAlternativeName,
+          false,
+          new GeneralNames(hosts.toArray(GeneralName[]::new)));
+    }
+    extend(certificate, Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes));
+    extend(certificate, Extension.basicConstraints, true, new BasicConstraints(false));
+    extend(certificate, Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature));
+    return sign(certificate, keys, new KeyPair(ca.getPublicKey(), authority.key()));
   }
 
   /** Nobody believes a certificate any more once its CA has expired: then it expires, too. */
@@ -156,87 +163,76 @@ public final class CertificateMaker {
     return generator.generateKeyPair();
   }
 
-  private static X509Certificate sign(
-      byte[] issuer,
-      byte[] subject,
-      PublicKey key,
-      PublicKey issuerKey,
-      PrivateKey signer,
-      Duration life,
-      List<byte[]> extensions)
-      throws GeneralSecurityException {
-    extensions.add(extension("2.5.29.14", false, value(Der.OCTET_STRING, keyId(key))));
-    extensions.add(
-        extension("2.5.29.35", false, value(Der.SEQUENCE, value(0x80, keyId(issuerKey)))));
+  private static X509v3CertificateBuilder unsigned(
+      X500Name issuer, X500Name subject, PublicKey key, Duration life) {
     Instant now = Instant.now();
-    byte[] toSign =
-        value(
-            Der.SEQUENCE,
-            value(0xa0, Der.integer(BigInteger.TWO)),
-            Der.integer(new BigInteger(127, new SecureRandom()).add(BigInteger.ONE)),
-            SIGNED,
-            issuer,
-            value(Der.SEQUENCE, time(now.minus(EARLIER)), time(now.plus(life))),
-            subject,
-            key.getEncoded(),
-            value(0xa3, value(Der.SEQUENCE, extensions.toArray(byte[][]::new))));
-    Signature signature = Signature.getInstance("SHA256withECDSA");
-    signature.initSign(signer);
-    signature.update(toSign);
-    byte[] certificate =
-        value(Der.SEQUENCE, toSign, SIGNED, value(Der.BIT_STRING, new byte[1], signature.sign()));
-    return (X509Certificate)
-        CertificateFactory.getInstance("X.509")
-            .generateCertificate(new ByteArrayInputStream(certificate));
+    BigInteger serial = new BigInteger(127, new SecureRandom()).add(BigInteger.ONE);
+    return new JcaX509v3CertificateBuilder(
+        issuer, serial, Date.from(now.minus(EARLIER)), Date.from(now.plus(life)), subject, key);
   }
 
+  private static void extend(
+      X509v3CertificateBuilder certificate,
+      ASN1ObjectIdentifier id,
+      boolean critical,
+      ASN1Encodable value)
+      throws GeneralSecurityException {
+    try {
+      certificate.addExtension(id, critical, value);
+    } catch (IOException e) {
+      throw new GeneralSecurityException(e.getMessage(), e);
+    }
+  }
+
+  private static Issued sign(X509v3CertificateBuilder certificate, KeyPair subject, KeyPair issuer)
+      throws GeneralSecurityException {
+    extend(
+        certificate,
+        Extension.subjectKeyIdentifier,
+        false,
+        new SubjectKeyIdentifier(keyId(subject.getPublic())));
+    extend(
+        certificate,
+        Extension.authorityKeyIdentifier,
+        false,
+        new AuthorityKeyIdentifier(keyId(issuer.getPublic())));
+    try {
+      ContentSigner signer =
+          new JcaContentSignerBuilder("SHA256withECDSA").build(issuer.getPrivate());
+      return new Issued(
+          new JcaX509CertificateConverter().getCertificate(certificate.build(signer)),
+          subject.getPrivate());
+    } catch (OperatorCreationException e) {
+      throw new GeneralSecurityException(e.getMessage(), e);
+    }
+  }
+
+  /** Existing CAs have this identifier, and what they sign must name it. */
   private static byte[] keyId(PublicKey key) throws GeneralSecurityException {
     return Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(key.getEncoded()), 20);
   }
 
-  private static byte[] time(Instant time) {
-    boolean early = time.atOffset(ZoneOffset.UTC).getYear() < 2050;
-    DateTimeFormatter format =
-        DateTimeFormatter.ofPattern(early ? "yyMMddHHmmss'Z'" : "yyyyMMddHHmmss'Z'")
-            .withZone(ZoneOffset.UTC);
-    return value(early ? 0x17 : 0x18, format.format(time).getBytes(StandardCharsets.US_ASCII));
+  /** The builder would take a string that starts with # for hexadecimal DER. */
+  private static X500Name name(String common, List<String> organizations) {
+    X500NameBuilder name = new X500NameBuilder();
+    organizations.forEach(organization -> name.addRDN(BCStyle.O, new DERUTF8String(organization)));
+    return name.addRDN(BCStyle.CN, new DERUTF8String(common)).build();
   }
 
-  private static byte[] name(String common, List<String> organizations) {
-    List<byte[]> parts = new ArrayList<>();
-    for (String organization : organizations) {
-      parts.add(part("2.5.4.10", organization));
-    }
-    parts.add(part("2.5.4.3", common));
-    return value(Der.SEQUENCE, parts.toArray(byte[][]::new));
-  }
-
-  private static byte[] part(String kind, String text) {
-    byte[] written = value(Der.UTF8, text.getBytes(StandardCharsets.UTF_8));
-    return value(Der.SET, value(Der.SEQUENCE, objectId(kind), written));
-  }
-
-  private static byte[] host(String host) throws GeneralSecurityException {
+  private static GeneralName host(String host) throws GeneralSecurityException {
     if (!CertificateHosts.isAddress(host)) {
-      return value(0x82, host.getBytes(StandardCharsets.US_ASCII));
+      // Bouncy Castle would keep the low byte of each character, which names another host.
+      if (!ASN1IA5String.isIA5String(host)) {
+        throw new GeneralSecurityException("the host name '" + host + "' is not ASCII");
+      }
+      return new GeneralName(GeneralName.dNSName, host);
     }
     try {
-      return value(0x87, InetAddress.getByName(host).getAddress());
+      return new GeneralName(
+          GeneralName.iPAddress, new DEROctetString(InetAddress.getByName(host).getAddress()));
     } catch (UnknownHostException e) {
       throw new GeneralSecurityException("'" + host + "' is not a valid address", e);
     }
-  }
-
-  private static byte[] usages(String... ids) {
-    byte[][] values = Arrays.stream(ids).map(Der::objectId).toArray(byte[][]::new);
-    return extension("2.5.29.37", false, value(Der.SEQUENCE, values));
-  }
-
-  private static byte[] extension(String id, boolean critical, byte[] content) {
-    byte[] text = value(Der.OCTET_STRING, content);
-    return critical
-        ? value(Der.SEQUENCE, objectId(id), TRUE, text)
-        : value(Der.SEQUENCE, objectId(id), text);
   }
 
   private static String pem(String type, byte[] content) {

@@ -5,15 +5,13 @@ import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** The little of ASN.1 (ITU-T X.690, DER) that keys and certificates need. */
+/** The little of ASN.1 (ITU-T X.690, DER) that reading a key or certificate needs. */
 final class Der {
   static final int INTEGER = 0x02;
   static final int BIT_STRING = 0x03;
   static final int OCTET_STRING = 0x04;
   static final int OBJECT_ID = 0x06;
-  static final int UTF8 = 0x0c;
   static final int SEQUENCE = 0x30;
-  static final int SET = 0x31;
 
   private Der() {}
 

@@ -1,5 +1,5 @@
 /**
- * Reads, verifies and creates TLS certificates, using no library but the JDK. Open {@link
- * io.cadastre.core.tls.ReloadingTls} first.
+ * Reads and verifies TLS certificates with the JDK, and creates them with Bouncy Castle. Open
+ * {@link io.cadastre.core.tls.ReloadingTls} first.
  */
 package io.cadastre.core.tls;

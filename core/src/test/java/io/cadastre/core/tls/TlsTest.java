@@ -128,6 +128,16 @@ class TlsTest {
   }
 
   @Test
+  void namesAreWrittenLiterally() throws Exception {
+    String name = "#0c01,a=\\b+" + "c".repeat(100);
+    CertificateUser user = CertificateUser.of(maker.user(name, List.of(name), YEAR).certificate());
+    assertThat(user.user()).isEqualTo(name);
+    assertThat(user.groups()).containsExactly(name);
+    assertThatThrownBy(() -> maker.master("m1", List.of("m\u0161ster"), YEAR))
+        .hasMessageContaining("is not ASCII");
+  }
+
+  @Test
   void aServerForAnotherHostAndAClientOfAnotherCaAreRefused() throws Exception {
     ReloadingTls elsewhere =
         tls(files("m2", maker.master("m2", List.of("127.0.0.9"), YEAR), maker));

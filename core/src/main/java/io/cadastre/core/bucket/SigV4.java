@@ -20,9 +20,9 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Signature Version 4 for one secret, time and region, in the gateway and the masters. The SDK's
- * signer cannot replace it: that signer chooses the signed headers itself, and needs the whole body
- * as a stream that it pulls.
+ * Signature Version 4 for one secret, time and region, for the gateway. The SDK's signer cannot
+ * replace it: that signer chooses the signed headers itself, and needs the whole body as a stream
+ * that it pulls.
  */
 public final class SigV4 {
   public static final String ALGORITHM = "AWS4-HMAC-SHA256";

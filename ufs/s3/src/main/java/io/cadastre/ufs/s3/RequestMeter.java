@@ -57,9 +57,6 @@ final class RequestMeter implements ExecutionInterceptor {
     private int open;
     private int throttled;
 
-    /** Whether the SDK's next attempt only receives the outcome of a direct one. */
-    private boolean counted;
-
     Attempts(RequestCause cause) {
       this.cause = cause;
     }
@@ -81,25 +78,11 @@ final class RequestMeter implements ExecutionInterceptor {
     return new StoreRequests(counts);
   }
 
-  /** Counts a HEAD that bypasses the SDK, as the first attempt of its call. */
-  void countDirectHead(Attempts attempts) {
-    count(Kind.HEAD, attempts);
-    attempts.counted = true;
-  }
-
   @Override
   public void beforeTransmission(
       Context.BeforeTransmission context, ExecutionAttributes attributes) {
     Attempts attempts = attributes.getAttribute(ATTEMPTS);
-    if (attempts != null && attempts.counted) {
-      attempts.counted = false;
-    } else {
-      count(kind(context.request()), attempts);
-    }
-  }
-
-  private void count(Kind kind, Attempts attempts) {
-    sent.get(kind).increment();
+    sent.get(kind(context.request())).increment();
     listener.accept(attempts == null ? RequestCause.CHANGE : attempts.cause);
     if (attempts != null) {
       attempts.open++;

@@ -10,7 +10,6 @@ import io.cadastre.ufs.objects.ObjectHead;
 import io.cadastre.ufs.objects.ObjectStatus;
 import io.cadastre.ufs.objects.ObjectStore;
 import io.cadastre.ufs.s3.RequestMeter.Attempts;
-import io.cadastre.ufs.s3.request.DirectHeads;
 import io.cadastre.ufs.spi.RequestCause;
 import io.cadastre.ufs.spi.RetryPause;
 import io.cadastre.ufs.spi.StoreDeadline;
@@ -64,7 +63,6 @@ public final class S3Bucket implements ObjectStore, AutoCloseable {
 
   private final UfsLocation location;
   private final S3Client client;
-  private final DirectHeads heads;
   private final S3Options options;
   private final RequestMeter meter;
   private final ProductWatch watch;
@@ -85,7 +83,6 @@ public final class S3Bucket implements ObjectStore, AutoCloseable {
   S3Bucket(UfsLocation location, S3Clients.Connected connected, RequestMeter meter) {
     this.location = location;
     this.client = connected.client();
-    this.heads = connected.heads();
     this.options = connected.options();
     this.meter = meter;
     this.watch = connected.watch();
@@ -256,24 +253,22 @@ public final class S3Bucket implements ObjectStore, AutoCloseable {
 
   /** As {@link #head}, for a caller that sends a listing after a refusal. */
   public Optional<HeadObjectResponse> headOnce(String key, StoreDeadline deadline) {
-    return readObject(key, deadline, limits -> Optional.of(headObject(key, limits)));
-  }
-
-  /**
-   * As {@link #headOnce} for less CPU time, but only with the fields of an {@link ObjectStatus}.
-   */
-  Optional<HeadObjectResponse> headForStatus(String key, StoreDeadline deadline) {
-    return readObject(
-        key,
-        deadline,
-        limits -> {
-          Attempts attempts = limits.executionAttributes().getAttribute(RequestMeter.ATTEMPTS);
-          return heads.head(
+    try {
+      return Optional.of(
+          send(
+              "read",
               key,
-              limits.apiCallAttemptTimeout().orElseThrow(),
-              () -> meter.countDirectHead(attempts),
-              () -> headObject(key, limits(deadline, attempts)));
-        });
+              false,
+              deadline,
+              limits ->
+                  client.headObject(
+                      request -> request.bucket(name()).key(key).overrideConfiguration(limits))));
+    } catch (UfsException e) {
+      if (e.kind() == Kind.ABSENT) {
+        return Optional.empty();
+      }
+      throw e;
+    }
   }
 
   @Override
@@ -283,7 +278,7 @@ public final class S3Bucket implements ObjectStore, AutoCloseable {
 
   @Override
   public Optional<ObjectHead> quickHeadOf(String key, StoreDeadline deadline) {
-    return headForStatus(key, deadline).map(response -> describe(key, response));
+    return headOnce(key, deadline).map(response -> describe(key, response));
   }
 
   public static boolean isSwift(SdkHttpResponse response) {
@@ -314,25 +309,6 @@ public final class S3Bucket implements ObjectStore, AutoCloseable {
   @Override
   public boolean hides(ObjectStatus object) {
     return options.hides(object);
-  }
-
-  private HeadObjectResponse headObject(String key, AwsRequestOverrideConfiguration limits) {
-    return client.headObject(
-        request -> request.bucket(name()).key(key).overrideConfiguration(limits));
-  }
-
-  private Optional<HeadObjectResponse> readObject(
-      String key,
-      StoreDeadline deadline,
-      Function<AwsRequestOverrideConfiguration, Optional<HeadObjectResponse>> request) {
-    try {
-      return send("read", key, false, deadline, request);
-    } catch (UfsException e) {
-      if (e.kind() == Kind.ABSENT) {
-        return Optional.empty();
-      }
-      throw e;
-    }
   }
 
   /**

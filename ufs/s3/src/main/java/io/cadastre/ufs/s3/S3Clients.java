@@ -3,7 +3,6 @@ package io.cadastre.ufs.s3;
 import io.cadastre.core.bucket.AwsProfiles;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.tls.TrustedCertificates;
-import io.cadastre.ufs.s3.request.DirectHeads;
 import io.cadastre.ufs.s3.request.RequestTimeouts;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -86,7 +85,7 @@ public final class S3Clients {
    *
    * @param options with the endpoint that it uses, if that is not AWS's own
    */
-  record Connected(S3Client client, DirectHeads heads, ProductWatch watch, S3Options options) {}
+  record Connected(S3Client client, ProductWatch watch, S3Options options) {}
 
   /**
    * A client for a queue, with the mount's credentials. Sends nothing.
@@ -131,11 +130,10 @@ public final class S3Clients {
   private static Connected open(S3Options options, RequestMeter meter) {
     HostProfile profile = new HostProfile(options);
     AwsCredentialsProvider credentials = S3Credentials.of(options.credentials(), profile);
-    DirectHeads heads = new DirectHeads(credentials);
     ProductWatch watch = new ProductWatch(options);
     S3ClientBuilder builder =
         S3Client.builder()
-            .httpClientBuilder(heads.sharing(http(options, profile).socketTimeout(MAX_SILENCE)))
+            .httpClientBuilder(http(options, profile).socketTimeout(MAX_SILENCE))
             .credentialsProvider(credentials)
             .forcePathStyle(options.pathStyle())
             .disableS3ExpressSessionAuth(true)
@@ -163,8 +161,7 @@ public final class S3Clients {
       S3Client client = builder.region(Region.of(region)).build();
       boolean guessed = options.region().isEmpty() && !region.equals(HostRegion.DEFAULT);
       boolean fallsBack = guessed && !options.hasAwsEndpoint();
-      return new Connected(
-          fallsBack ? HostRegion.withFallback(client) : client, heads, watch, options);
+      return new Connected(fallsBack ? HostRegion.withFallback(client) : client, watch, options);
     } catch (SdkException | IllegalArgumentException e) {
       throw MetadataException.invalid(
           "store options", "cannot create an S3 client: " + e.getMessage());

@@ -348,10 +348,7 @@ class FaultsTest {
       options.put("s3.ca.file", certificate.toString());
       try (UnderFileSystem trusting = S3Server.open("", options)) {
         assertThat(trusting.status("f", soon())).isInstanceOf(StoreLookup.Present.class);
-        // The second HEAD bypasses the SDK.
-        for (int i = 0; i < 2; i++) {
-          assertThat(trusting.fileStatus("f", soon())).isEqualTo(trusting.status("f", soon()));
-        }
+        assertThat(trusting.fileStatus("f", soon())).isEqualTo(trusting.status("f", soon()));
       }
       Path other = directory.resolve("other.der");
       Files.write(other, aPublicAuthority().getEncoded());

@@ -286,10 +286,7 @@ class RevokedPermissionsTest {
       return new S3Bucket(
           UfsLocation.parse(URI),
           new S3Clients.Connected(
-              local.client(),
-              local.heads(),
-              local.watch(),
-              S3Options.of(UfsSettings.of(aws), "s3", "bucket")),
+              local.client(), local.watch(), S3Options.of(UfsSettings.of(aws), "s3", "bucket")),
           meter);
     }
 

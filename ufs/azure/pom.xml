@@ -12,7 +12,8 @@
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-ufs-spi</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-ufs-objects</artifactId></dependency>
-    <!-- JdkTransport replaces the default transport, which needs another version of Netty than the master. -->
+    <!-- It replaces the default transport, which needs another version of Netty than the master. -->
+    <dependency><groupId>com.azure</groupId><artifactId>azure-core-http-jdk-httpclient</artifactId></dependency>
     <dependency>
       <groupId>com.azure</groupId>
       <artifactId>azure-storage-blob</artifactId>

@@ -76,7 +76,7 @@ public final class AzureUnderFileSystemFactory implements UnderFileSystemFactory
     ContainerLocation location = ContainerLocation.of(uri);
     AzureOptions options = AzureOptions.of(location, settings);
     BlobService service =
-        new BlobService(location, options, settings.sent(), JdkTransport::exchange);
+        new BlobService(location, options, settings.sent(), BoundedExchange::exchange);
     return options.isHierarchical()
         ? new HierarchicalContainer(service)
         : new FlatContainer(service);

@@ -77,11 +77,11 @@ final class BlobService implements AutoCloseable {
   /** The SDK's listings take no context, and run on the caller's thread. */
   private static final ThreadLocal<Attempt> ATTEMPT = new ThreadLocal<>();
 
-  /** As {@link JdkTransport#exchange}. */
+  /** As {@link BoundedExchange#exchange}. */
   @FunctionalInterface
   interface Wire {
     HttpResponse exchange(
-        HttpRequest request, URI target, Duration timeout, JdkTransport.BodyReader reader);
+        HttpRequest request, URI target, Duration timeout, BoundedExchange.BodyReader reader);
   }
 
   /**
@@ -93,7 +93,7 @@ final class BlobService implements AutoCloseable {
   record Account(Optional<Boolean> hierarchical, String date) {}
 
   private record Attempt(
-      StoreRequests.Kind kind, StoreDeadline deadline, JdkTransport.BodyReader reader) {}
+      StoreRequests.Kind kind, StoreDeadline deadline, BoundedExchange.BodyReader reader) {}
 
   private final ContainerLocation location;
   private final AzureOptions options;
@@ -152,7 +152,7 @@ final class BlobService implements AutoCloseable {
             .setMaxResultsPerPage(query.maxKeys())
             .setDetails(new BlobListDetails().setRetrieveMetadata(true));
     AtomicReference<BlobPage> parsed = new AtomicReference<>();
-    JdkTransport.BodyReader reader =
+    BoundedExchange.BodyReader reader =
         body -> {
           parsed.set(BlobPageParser.parse(body));
           return NO_BLOBS.getBytes(UTF_8);
@@ -200,7 +200,7 @@ final class BlobService implements AutoCloseable {
     String url = PLACEHOLDER + "/" + resource + "?restype=account&comp=properties";
     return send(
         "read the properties of the account " + location.account(),
-        new Attempt(StoreRequests.Kind.OTHER, deadline, JdkTransport::readSmall),
+        new Attempt(StoreRequests.Kind.OTHER, deadline, BoundedExchange::readSmall),
         () -> {
           HttpRequest request =
               new HttpRequest(HttpMethod.GET, url)
@@ -261,7 +261,8 @@ final class BlobService implements AutoCloseable {
                 + ": "
                 + redacted(cause));
       }
-      if (cause instanceof IOException && !(cause instanceof PageMemory.TooLongException)) {
+      if (cause instanceof InterruptedException
+          || (cause instanceof IOException && !(cause instanceof PageMemory.TooLongException))) {
         return new UfsException(
             Kind.UNKNOWN, start + options.endpoint() + " did not respond: " + redacted(cause));
       }

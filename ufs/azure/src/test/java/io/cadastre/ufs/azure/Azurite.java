@@ -71,7 +71,6 @@ public final class Azurite implements BlobServer {
             .endpoint(endpoint.toString())
             .credential(new StorageSharedKeyCredential(ACCOUNT, KEY))
             .serviceVersion(BlobService.VERSION)
-            .httpClient(new JdkTransport())
             .buildClient();
   }
 

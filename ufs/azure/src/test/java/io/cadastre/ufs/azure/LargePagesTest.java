@@ -129,6 +129,7 @@ class LargePagesTest {
     metadataBytes = 0;
     count(60_000);
     hangs = true;
-    assertThatThrownBy(() -> count(500)).hasMessageContaining("did not respond");
+    assertThatThrownBy(() -> count(500))
+        .hasMessageContainingAll("did not respond", "did not end in time");
   }
 }

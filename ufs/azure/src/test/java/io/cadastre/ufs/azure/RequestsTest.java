@@ -137,7 +137,7 @@ class RequestsTest {
     blobs.fault = request -> never.join();
     try (UnderFileSystem store = open()) {
       assertThat(failure(store, StoreDeadline.afterMillis(500)))
-          .hasMessageContaining("no response within");
+          .hasMessageContainingAll("did not respond", "timed out");
     } finally {
       never.complete(null);
     }
@@ -266,7 +266,7 @@ class RequestsTest {
         options,
         causes::add,
         (request, target, timeout, reader) ->
-            JdkTransport.exchange(
+            BoundedExchange.exchange(
                 request,
                 URI.create(target.toString().replace("https:", "http:")),
                 timeout,

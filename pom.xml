@@ -47,6 +47,7 @@
     <gson.version>2.15.0</gson.version>
     <!-- For the HTTP port. gRPC and Ratis bring copies under other package names. -->
     <netty.version>4.2.22.Final</netty.version>
+    <bucket4j.version>8.24.0</bucket4j.version>
     <caffeine.version>3.3.1</caffeine.version>
     <aalto.version>1.5.0</aalto.version>
     <stax2.version>4.4.0</stax2.version>
@@ -142,6 +143,7 @@
         <!-- Listings are compressed with the JDK's Deflater, outside the event loops. -->
         <exclusions><exclusion><groupId>io.netty</groupId><artifactId>netty-codec-compression</artifactId></exclusion></exclusions>
       </dependency>
+      <dependency><groupId>com.bucket4j</groupId><artifactId>bucket4j_jdk17-core</artifactId><version>${bucket4j.version}</version></dependency>
       <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>${caffeine.version}</version></dependency>
       <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><version>${metrics.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>

@@ -14,6 +14,7 @@
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-core</artifactId></dependency>
     <!-- For core's XmlReader, which the S3 store gets from the process that loads it. -->
     <dependency><groupId>com.fasterxml</groupId><artifactId>aalto-xml</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>com.bucket4j</groupId><artifactId>bucket4j_jdk17-core</artifactId></dependency>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -61,7 +61,7 @@ public final class BackupScheduler implements LeaderTask {
   private final Supplier<List<JournalMember.MemberInfo>> members;
   private final Dialer dialer;
   private final String node;
-  private final BackupBackoff backoff;
+  private final BackupAttempts attempts;
   private long lookedNanos;
   private long seenGaps;
   private boolean wasRepair;
@@ -95,7 +95,7 @@ public final class BackupScheduler implements LeaderTask {
     this.checks = checks;
     this.members = members;
     this.dialer = dialer;
-    this.backoff = new BackupBackoff(interval);
+    this.attempts = new BackupAttempts(interval);
   }
 
   @Override
@@ -112,7 +112,7 @@ public final class BackupScheduler implements LeaderTask {
     if (archiver.isOn()) {
       period = Math.min(period, (long) (ROUNDS_PER_CHECK * archiver.intervalSeconds() * 1_000));
     }
-    if (shelf.isDamaged() && backoff.isRunning()) {
+    if (shelf.isDamaged() && attempts.isRunning()) {
       period = Math.min(period, REPAIR_PERIOD_MILLIS);
     }
     if (archiver.gaps() != seenGaps || isOver(lookedNanos, period)) {
@@ -137,7 +137,7 @@ public final class BackupScheduler implements LeaderTask {
       }
       // Before the repository is read, so that a backup that ends in between is not taken as
       // failed.
-      boolean ended = backoff.isRunning() && !isUnderWay();
+      boolean ended = attempts.isRunning() && !isUnderWay();
       shelf.watch(leadership.clock()::millis);
       claim.identify(leadership);
       shelf.check(archiver.archivedIndex());
@@ -147,12 +147,12 @@ public final class BackupScheduler implements LeaderTask {
       if (newest.confirmedMillis() > 0
           && newest.confirmedMillis() != precedingMillis
           && !(ended && wasRepair && shelf.isDamaged())) {
-        backoff.reset();
+        attempts.reset();
       } else if (ended) {
         precedingMillis = newest.confirmedMillis();
-        backoff.failed(System.nanoTime());
+        attempts.failed(System.nanoTime());
       }
-      if (due && backoff.mayBegin(System.nanoTime()) && !isUnderWay()) {
+      if (due && attempts.mayBegin(System.nanoTime()) && !isUnderWay()) {
         prune();
         begin();
         // The check continues if it takes longer. The manifest is written after its verdict.
@@ -160,9 +160,9 @@ public final class BackupScheduler implements LeaderTask {
         // An attempt that failed before this point cost little, so it does not delay the next one.
         precedingMillis = newest.confirmedMillis();
         wasRepair = shelf.isDamaged();
-        backoff.began();
+        attempts.began();
       }
-      shelf.failing(backoff.hasFailed());
+      shelf.failing(attempts.hasFailed());
     } catch (MetadataException e) {
       if (leadership.isClosed() || e.code() == ErrorCode.NOT_LEADER) {
         // The repository is not at fault.

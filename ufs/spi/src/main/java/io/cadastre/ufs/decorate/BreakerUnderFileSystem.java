@@ -78,7 +78,7 @@ public final class BreakerUnderFileSystem extends ForwardingUnderFileSystem {
     if (failure.kind() != Kind.UNAVAILABLE && failure.kind() != Kind.UNKNOWN) {
       return Outcome.ANSWERED;
     }
-    if (failure.getCause() instanceof RequestRate.LimitReachedException) {
+    if (failure.getCause() instanceof RatedUnderFileSystem.LimitReachedException) {
       return Outcome.NEITHER;
     }
     boolean waitedFor = time.nanoTime() - start >= patienceNanos;

@@ -5,6 +5,11 @@ import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
 import io.cadastre.ufs.spi.UnderFileSystem;
+import io.github.bucket4j.BlockingBucket;
+import io.github.bucket4j.BlockingStrategy;
+import io.github.bucket4j.Bucket;
+import io.github.bucket4j.TimeMeter;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -13,18 +18,34 @@ import java.util.function.Supplier;
  * Limits the rate of requests to a store. Each request waits for its turn on the caller's thread.
  * If its turn would come after its deadline, it fails immediately without being sent. A lookup, a
  * page or a change counts as one request, whatever it costs the store. The accompanying check of
- * the root's identity does not count.
+ * the root's identity does not count. After a quiet time, a tenth of a second's requests may be
+ * sent together.
  */
 public final class RatedUnderFileSystem extends ForwardingUnderFileSystem {
-  /** How a thread waits. */
-  @FunctionalInterface
-  public interface Waiter {
-    void await(long nanos) throws InterruptedException;
+  /** Why a request was not sent although its store may be well. */
+  static final class LimitReachedException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    LimitReachedException() {
+      super("the mount's request rate limit has been reached", null, false, false);
+    }
   }
 
-  private final RequestRate rate;
-  private final Waiter waiter;
-  private final LongConsumer waited;
+  private record Meter(TimeSource time) implements TimeMeter {
+    @Override
+    public long currentTimeNanos() {
+      return time.nanoTime();
+    }
+
+    @Override
+    public boolean isWallClockBased() {
+      return false;
+    }
+  }
+
+  private final int perSecond;
+  private final BlockingBucket turns;
+  private final BlockingStrategy waiter;
 
   /**
    * Wraps a store.
@@ -37,11 +58,28 @@ public final class RatedUnderFileSystem extends ForwardingUnderFileSystem {
 
   /** Like the first constructor, with this clock and this way of waiting. */
   public RatedUnderFileSystem(
-      UnderFileSystem store, int perSecond, LongConsumer waited, TimeSource time, Waiter waiter) {
+      UnderFileSystem store,
+      int perSecond,
+      LongConsumer waited,
+      TimeSource time,
+      BlockingStrategy waiter) {
     super(store);
-    this.rate = new RequestRate(perSecond, time);
-    this.waiter = waiter;
-    this.waited = waited;
+    this.perSecond = perSecond;
+    this.turns =
+        Bucket.builder()
+            .addLimit(limit ->
+                limit
+                    .capacity(1 + perSecond / 10)
+                    .refillGreedy(perSecond, Duration.ofSeconds(1))
+                    .initialTokens(1))
+            .withCustomTimePrecision(new Meter(time))
+            .build()
+            .asBlocking();
+    this.waiter =
+        nanos -> {
+          waited.accept(nanos);
+          waiter.park(nanos);
+        };
   }
 
   @Override
@@ -57,13 +95,17 @@ public final class RatedUnderFileSystem extends ForwardingUnderFileSystem {
   }
 
   private void await(StoreDeadline deadline) {
-    long nanos = rate.take(deadline);
-    if (nanos == 0) {
-      return;
-    }
-    waited.accept(nanos);
+    deadline.check();
     try {
-      waiter.await(nanos);
+      if (!turns.tryConsume(1, Math.max(1, deadline.remainingNanos()), waiter)) {
+        throw new UfsException(
+            Kind.UNAVAILABLE,
+            "The mount's limit of "
+                + perSecond
+                + " requests per second does not allow a request before the deadline; nothing was"
+                + " sent",
+            new LimitReachedException());
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new UfsException(

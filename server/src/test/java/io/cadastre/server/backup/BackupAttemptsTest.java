@@ -7,20 +7,20 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class BackupBackoffTest {
+class BackupAttemptsTest {
   private static final long MINUTE = Duration.ofMinutes(1).toNanos();
 
-  private final BackupBackoff backoff = new BackupBackoff(Duration.ofHours(1));
+  private final BackupAttempts attempts = new BackupAttempts(Duration.ofHours(1));
   private long now;
 
   /** Minutes from the end of a failed attempt of half an hour to the next one. */
   private int pauseAfterFailure() {
-    backoff.began();
+    attempts.began();
     now += 30 * MINUTE;
-    assertThat(backoff.mayBegin(now)).isFalse();
-    backoff.failed(now);
+    assertThat(attempts.mayBegin(now)).isFalse();
+    attempts.failed(now);
     int minutes = 0;
-    for (; !backoff.mayBegin(now); now += MINUTE) {
+    for (; !attempts.mayBegin(now); now += MINUTE) {
       minutes++;
     }
     return minutes;
@@ -34,9 +34,9 @@ class BackupBackoffTest {
     }
     assertThat(pauses).containsExactly(5, 10, 20, 40, 60, 60);
 
-    backoff.began();
-    backoff.reset();
-    assertThat(backoff.mayBegin(now)).isTrue();
+    attempts.began();
+    attempts.reset();
+    assertThat(attempts.mayBegin(now)).isTrue();
     assertThat(pauseAfterFailure()).isEqualTo(5);
   }
 }

@@ -8,23 +8,23 @@ import java.time.Duration;
  * a pause, which starts when the attempt ends and doubles each time, up to the backup interval.
  * Reads no clock. Used by one thread.
  */
-public final class BackupBackoff {
+public final class BackupAttempts {
   private static final Duration FIRST_PAUSE = Duration.ofMinutes(5);
 
   private final Backoff pauses;
-  private int attempts;
+  private int count;
   private long endedNanos;
   private boolean running;
   private boolean failed;
 
-  public BackupBackoff(Duration interval) {
+  public BackupAttempts(Duration interval) {
     this.pauses = Backoff.of(FIRST_PAUSE, interval);
   }
 
   /** An attempt begins. */
   public void began() {
     running = true;
-    attempts++;
+    count++;
   }
 
   /** Whether the last attempt is not known to have ended. */
@@ -48,10 +48,10 @@ public final class BackupBackoff {
   public void reset() {
     running = false;
     failed = false;
-    attempts = 0;
+    count = 0;
   }
 
   public boolean mayBegin(long nowNanos) {
-    return !running && (attempts == 0 || nowNanos - endedNanos >= pauses.nanos(attempts - 1));
+    return !running && (count == 0 || nowNanos - endedNanos >= pauses.nanos(count - 1));
   }
 }

@@ -43,7 +43,9 @@
     <!-- Take only a version whose protoc plugin executable is on Maven Central too. -->
     <grpc.version>1.86.0</grpc.version>
     <protobuf.version>4.37.1</protobuf.version>
-    <!-- The version that gRPC depends on, so that users of the client get no further jar. -->
+    <!-- For all JSON of `core`. Its packages differ from those of Jackson 2, which Azure's SDK and many applications have. -->
+    <jackson3.version>3.3.1</jackson3.version>
+    <!-- For tests. The version that gRPC depends on. -->
     <gson.version>2.15.0</gson.version>
     <!-- For the HTTP port. gRPC and Ratis bring copies under other package names. -->
     <netty.version>4.2.22.Final</netty.version>
@@ -137,6 +139,7 @@
       <dependency><groupId>net.java.dev.jna</groupId><artifactId>jna</artifactId><version>${jna.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>${nimbus.version}</version></dependency>
+      <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson3.version}</version></dependency>
       <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version></dependency>
       <dependency>
         <groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId><version>${netty.version}</version>

@@ -139,8 +139,8 @@ class ArchitectureTest {
           "io.cadastre.core.api.proto",
           "io.cadastre.core.inode",
           "io.cadastre.core.inode.proto",
-          "com.google.gson..",
-          "com.google.protobuf..");
+          "com.google.protobuf..",
+          "tools.jackson.core..");
 
   @ArchTest
   static final ArchRule GRPC_ONLY_IN_API =

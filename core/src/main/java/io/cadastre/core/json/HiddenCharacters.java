@@ -1,5 +1,7 @@
 package io.cadastre.core.json;
 
+import java.util.HexFormat;
+
 /**
  * Characters that are not seen where they stand: controls, which steer a terminal, ends of lines,
  * and Unicode's invisible ones, such as U+202E, which turns the text behind it around. Joiners
@@ -7,6 +9,9 @@ package io.cadastre.core.json;
  * them.
  */
 public final class HiddenCharacters {
+  /** JSON itself requires an escape for each hidden character below this one. */
+  static final int DEL = 0x7f;
+
   private static final int NON_JOINER = 0x200c;
   private static final int JOINER = 0x200d;
 
@@ -33,7 +38,24 @@ public final class HiddenCharacters {
     return replaced.toString();
   }
 
-  static boolean isHidden(String text, int index) {
+  /** The JSON text with an escape for each. */
+  static String escapedInJson(String json) {
+    StringBuilder escaped = new StringBuilder();
+    int copied = 0;
+    for (int i = 0; i < json.length(); i += Character.charCount(json.codePointAt(i))) {
+      if (json.charAt(i) >= DEL && isHidden(json, i)) {
+        escaped.append(json, copied, i);
+        char[] units = Character.toChars(json.codePointAt(i));
+        for (char unit : units) {
+          escaped.append("\\u").append(HexFormat.of().toHexDigits(unit));
+        }
+        copied = i + units.length;
+      }
+    }
+    return copied == 0 ? json : escaped.append(json, copied, json.length()).toString();
+  }
+
+  private static boolean isHidden(String text, int index) {
     int character = text.codePointAt(index);
     if (character == NON_JOINER || character == JOINER) {
       return index == 0

@@ -1,16 +1,10 @@
 package io.cadastre.core.json;
 
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.function.BiConsumer;
 
 /**
  * A JSON object under construction, its members in the order they were put. Values: null, Boolean,
@@ -18,8 +12,11 @@ import java.util.function.BiConsumer;
  * is Iterable). {@link #toString} gives one line.
  */
 public final class Json {
-  private static final DateTimeFormatter ISO =
-      DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT);
+  /** How {@link #toIndented} writes the elements of an array. */
+  public enum ArrayLayout {
+    INLINE,
+    ONE_PER_LINE
+  }
 
   private final Map<String, Object> members = new LinkedHashMap<>();
 
@@ -50,10 +47,7 @@ public final class Json {
 
   /** ISO-8601 in UTC with milliseconds: `2026-11-21T13:03:07.250Z`. */
   public static String utc(long millis) {
-    if (JsonBytes.hasFourDigitYear(millis)) {
-      return JsonBytes.utcText(millis);
-    }
-    return ISO.format(Instant.ofEpochMilli(millis).atOffset(ZoneOffset.UTC));
+    return new String(UtcText.of(millis), StandardCharsets.US_ASCII);
   }
 
   /** A list of objects made from others. */
@@ -66,125 +60,20 @@ public final class Json {
 
   @Override
   public String toString() {
-    StringBuilder text = new StringBuilder();
-    appendObject(text, members);
-    return text.toString();
+    return JsonWriter.compact(this);
   }
 
   /** In UTF-8, with a line feed at the end. */
   public byte[] toLine() {
-    StringBuilder text = new StringBuilder(32 * members.size());
-    appendObject(text, members);
-    return text.append('\n').toString().getBytes(StandardCharsets.UTF_8);
+    return (this + "\n").getBytes(StandardCharsets.UTF_8);
   }
 
-  void forEach(BiConsumer<String, Object> member) {
-    members.forEach(member);
+  /** For people: each member on a line of its own, and no line feed at the end. */
+  public String toIndented(ArrayLayout arrays) {
+    return JsonWriter.indented(this, arrays);
   }
 
-  /** Any value as JSON. */
-  static String text(Object value) {
-    StringBuilder text = new StringBuilder();
-    appendValue(text, value);
-    return text.toString();
-  }
-
-  /** A text as JSON has it, in quotes. */
-  static String quoted(String text) {
-    StringBuilder quoted = new StringBuilder(text.length() + 2);
-    appendString(quoted, text);
-    return quoted.toString();
-  }
-
-  private static void appendValue(StringBuilder text, Object value) {
-    if (value instanceof String string) {
-      appendString(text, string);
-    } else if (value instanceof Long number) {
-      text.append(number.longValue());
-    } else if (value == null || value instanceof Boolean) {
-      text.append(value);
-    } else if (value instanceof Number number) {
-      if (!Double.isFinite(number.doubleValue())) {
-        throw new IllegalArgumentException("JSON cannot represent the number " + number);
-      }
-      text.append(number);
-    } else if (value instanceof Json json) {
-      appendObject(text, json.members);
-    } else if (value instanceof Map<?, ?> map) {
-      appendObject(text, map);
-    } else if (value instanceof Collection<?> list) {
-      appendArray(text, list);
-    } else {
-      appendString(text, value.toString());
-    }
-  }
-
-  private static void appendObject(StringBuilder text, Map<?, ?> members) {
-    text.append('{');
-    String separator = "";
-    for (Map.Entry<?, ?> member : members.entrySet()) {
-      text.append(separator);
-      appendString(text, String.valueOf(member.getKey()));
-      text.append(':');
-      appendValue(text, member.getValue());
-      separator = ",";
-    }
-    text.append('}');
-  }
-
-  private static void appendArray(StringBuilder text, Collection<?> values) {
-    text.append('[');
-    String separator = "";
-    for (Object value : values) {
-      text.append(separator);
-      appendValue(text, value);
-      separator = ",";
-    }
-    text.append(']');
-  }
-
-  /** Also the second half of a character that takes two. */
-  private static boolean isHidden(String value, int index) {
-    boolean second =
-        index > 0
-            && Character.isLowSurrogate(value.charAt(index))
-            && Character.isHighSurrogate(value.charAt(index - 1));
-    return HiddenCharacters.isHidden(value, second ? index - 1 : index);
-  }
-
-  private static boolean isPlain(String value) {
-    for (int i = 0; i < value.length(); i++) {
-      char c = value.charAt(i);
-      if (c < 0x20 || c >= 0x7f || c == '"' || c == '\\') {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  private static void appendString(StringBuilder text, String value) {
-    text.append('"');
-    if (isPlain(value)) {
-      text.append(value).append('"');
-      return;
-    }
-    for (int i = 0; i < value.length(); i++) {
-      char c = value.charAt(i);
-      switch (c) {
-        case '"' -> text.append("\\\"");
-        case '\\' -> text.append("\\\\");
-        case '\n' -> text.append("\\n");
-        case '\r' -> text.append("\\r");
-        case '\t' -> text.append("\\t");
-        default -> {
-          if (c < 0x20 || (c >= 0x7f && isHidden(value, i))) {
-            text.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
-          } else {
-            text.append(c);
-          }
-        }
-      }
-    }
-    text.append('"');
+  Map<String, Object> members() {
+    return members;
   }
 }

@@ -1,7 +1,5 @@
 package io.cadastre.core.json;
 
-import static io.cadastre.core.json.JsonBytes.constant;
-
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import io.cadastre.core.api.proto.FileStatus;
@@ -9,6 +7,7 @@ import io.cadastre.core.api.proto.ListPage;
 import io.cadastre.core.inode.proto.InodeAcl;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.inode.proto.Xattr;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -17,17 +16,31 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.io.SerializedString;
 
 /**
- * Writes the entries of a serialized page as JSON lines, without creating an object for each entry.
- * The lines equal those of {@link StatusJson}. An instance serves one listing, on one thread.
+ * Writes the entries of a serialized page as JSON lines, without parsing them into messages. The
+ * lines equal those of {@link StatusJson}, at half the cost of a listing. An instance serves one
+ * listing, on one thread.
  */
 public final class StatusLines {
-  private static final byte[] NULL = constant("null");
-  private static final int LAST_OCTAL_OF_FOUR = 07777;
+  private static final int LINE_BYTES = 768;
 
-  private final JsonBytes out = new JsonBytes(8 << 10);
+  private static final SerializedString PATH = new SerializedString("path");
+  private static final SerializedString[] NAMES =
+      Arrays.stream(EntryField.values())
+          .map(field -> new SerializedString(field.jsonName()))
+          .toArray(SerializedString[]::new);
+
+  /** By number. */
+  private static final SerializedString[] KINDS =
+      IntStream.iterate(0, number -> InodeKind.forNumber(number) != null, number -> number + 1)
+          .mapToObj(number -> InodeKind.forNumber(number).name().toLowerCase(Locale.ROOT))
+          .map(SerializedString::new)
+          .toArray(SerializedString[]::new);
+
   private final EntryField[] fields;
   private final byte[] parent;
 
@@ -56,21 +69,18 @@ public final class StatusLines {
   /** Writes the entries of a {@link ListPage}. */
   public void write(byte[] page, OutputStream to) throws IOException {
     CodedInputStream in = CodedInputStream.newInstance(page);
-    for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-      if (WireFormat.getTagFieldNumber(tag) == ListPage.ENTRIES_FIELD_NUMBER) {
-        int length = in.readRawVarint32();
-        int limit = in.pushLimit(length);
-        read(in, page);
-        in.popLimit(limit);
-        out.raw(PATH);
-        path(page);
-        otherFields(page);
-        out.raw(END);
-      } else {
-        in.skipField(tag);
+    try (JsonGenerator out = JsonWriter.open(to)) {
+      for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+        if (WireFormat.getTagFieldNumber(tag) == ListPage.ENTRIES_FIELD_NUMBER) {
+          int limit = in.pushLimit(in.readRawVarint32());
+          read(in, page);
+          in.popLimit(limit);
+          writeEntry(out, page, path(page)).writeEndObject().writeRaw('\n');
+        } else {
+          in.skipField(tag);
+        }
       }
     }
-    out.drain(to);
   }
 
   /** The line of one status at this path, with the members of another object at its end. */
@@ -89,14 +99,17 @@ public final class StatusLines {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    byte[] utf8 = path.getBytes(StandardCharsets.UTF_8);
-    out.raw(PATH).escaped(utf8, 0, utf8.length);
-    otherFields(bytes);
-    more.forEach(out::member);
-    return out.raw(END).take();
+    ByteArrayOutputStream line = new ByteArrayOutputStream(LINE_BYTES);
+    try (JsonGenerator out = JsonWriter.open(line)) {
+      writeEntry(out, bytes, path.getBytes(StandardCharsets.UTF_8));
+      more.members().forEach((name, value) -> JsonWriter.value(out.writeName(name), value));
+      out.writeEndObject().writeRaw('\n');
+    }
+    return line.toByteArray();
   }
 
   private void read(CodedInputStream in, byte[] page) throws IOException {
+    Arrays.fill(starts, 0);
     Arrays.fill(lengths, 0);
     Arrays.fill(numbers, 0);
     xattrs.clear();
@@ -127,44 +140,24 @@ public final class StatusLines {
     }
   }
 
-  private static final byte[] PATH = constant("{\"path\":\"");
-  private static final byte[] END = constant("}\n");
-  private static final byte[] NO_XATTRS = constant("[]");
-  private static final byte[] QUOTE = constant("\"");
-
-  /** What precedes the value of each field. */
-  private static final byte[][] NAMES =
-      Arrays.stream(EntryField.values())
-          .map(field -> constant(",\"" + field.jsonName() + "\":"))
-          .toArray(byte[][]::new);
-
-  private static final byte[][] KINDS = kinds();
-
-  private static byte[][] kinds() {
-    byte[][] kinds = new byte[InodeKind.values().length][];
-    for (int number = 0; InodeKind.forNumber(number) != null; number++) {
-      kinds[number] = constant(InodeKind.forNumber(number).name().toLowerCase(Locale.ROOT));
-    }
-    return kinds;
+  private byte[] path(byte[] page) {
+    boolean hasPath = has(FileStatus.PATH_FIELD_NUMBER);
+    int source = hasPath ? FileStatus.PATH_FIELD_NUMBER : FileStatus.NAME_FIELD_NUMBER;
+    int prefix = hasPath ? 0 : parent.length;
+    byte[] path = Arrays.copyOf(parent, prefix + lengths[source]);
+    System.arraycopy(page, starts[source], path, prefix, lengths[source]);
+    return path;
   }
 
-  private void path(byte[] page) {
-    if (lengths[FileStatus.PATH_FIELD_NUMBER] > 0) {
-      text(page, FileStatus.PATH_FIELD_NUMBER);
-    } else {
-      out.escaped(parent, 0, parent.length);
-      text(page, FileStatus.NAME_FIELD_NUMBER);
-    }
-  }
-
-  private void otherFields(byte[] page) {
-    out.raw(QUOTE);
+  /** Leaves the object open. */
+  private JsonGenerator writeEntry(JsonGenerator out, byte[] page, byte[] path) {
+    JsonWriter.string(out.writeStartObject().writeName(PATH), path, 0, path.length);
     for (EntryField field : fields) {
       if (isWritten(field)) {
-        out.raw(NAMES[field.ordinal()]);
-        value(page, field.form(), field.number());
+        writeValue(out.writeName(NAMES[field.ordinal()]), page, field);
       }
     }
+    return out;
   }
 
   private boolean isWritten(EntryField field) {
@@ -183,61 +176,34 @@ public final class StatusLines {
         : numbers[source] != 0 || lengths[source] > 0;
   }
 
-  private JsonBytes value(byte[] page, EntryField.Form form, int source) {
+  private JsonGenerator writeValue(JsonGenerator out, byte[] page, EntryField field) {
+    int source = field.number();
     long number = numbers[source];
-    return switch (form) {
-      case KIND -> out.raw(QUOTE).raw(KINDS[(int) number]).raw(QUOTE);
-      case NUMBER -> out.number(number);
+    return switch (field.form()) {
+      case KIND -> out.writeString(KINDS[(int) number]);
+      case NUMBER -> out.writeNumber(number);
       case DIRECTORY_NUMBER ->
           numbers[FileStatus.KIND_FIELD_NUMBER] == InodeKind.DIRECTORY_VALUE && number >= 0
-              ? out.number(number)
-              : out.raw(NULL);
-      case TEXT, OPTIONAL_TEXT ->
-          out.raw(QUOTE).escaped(page, starts[source], lengths[source]).raw(QUOTE);
-      case MODE -> mode((int) number);
-      case MILLIS -> has(source) ? out.number(number) : out.raw(NULL);
-      case ISO_TIME -> has(source) ? out.utc(number) : out.raw(NULL);
-      case FLAG, OPTIONAL_FLAG -> out.bool(number != 0);
-      case XATTRS -> out.raw(xattrs.isEmpty() ? NO_XATTRS : constant(xattrArray()));
-      case ACL -> aclEntries();
-      case ACL_UNREADABLE -> quoted(acl.getUnreadable());
+              ? out.writeNumber(number)
+              : out.writeNull();
+      case TEXT, OPTIONAL_TEXT -> JsonWriter.string(out, page, starts[source], lengths[source]);
+      case MODE -> out.writeString(StatusJson.mode((int) number));
+      case MILLIS -> has(source) ? out.writeNumber(number) : out.writeNull();
+      case ISO_TIME -> has(source) ? time(out, number) : out.writeNull();
+      case FLAG, OPTIONAL_FLAG -> out.writeBoolean(number != 0);
+      case XATTRS ->
+          xattrs.isEmpty()
+              ? out.writeStartArray().writeEndArray()
+              : JsonWriter.value(out, xattrs.stream().map(StatusJson::of).toList());
+      case ACL ->
+          JsonWriter.value(
+              out, StatusJson.aclEntries(acl, (int) numbers[FileStatus.MODE_FIELD_NUMBER]));
+      case ACL_UNREADABLE -> JsonWriter.value(out, acl.getUnreadable());
     };
   }
 
-  private JsonBytes aclEntries() {
-    String before = "[";
-    for (String entry : StatusJson.aclEntries(acl, (int) numbers[FileStatus.MODE_FIELD_NUMBER])) {
-      out.raw(constant(before));
-      quoted(entry);
-      before = ",";
-    }
-    return out.raw(constant("]"));
-  }
-
-  private JsonBytes quoted(String text) {
-    byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
-    return out.raw(QUOTE).escaped(utf8, 0, utf8.length).raw(QUOTE);
-  }
-
-  private String xattrArray() {
-    return xattrs.stream()
-        .map(xattr -> StatusJson.of(xattr).toString())
-        .collect(Collectors.joining(",", "[", "]"));
-  }
-
-  private void text(byte[] page, int source) {
-    out.escaped(page, starts[source], lengths[source]);
-  }
-
-  private JsonBytes mode(int mode) {
-    out.raw(QUOTE);
-    if (mode < 0 || mode > LAST_OCTAL_OF_FOUR) {
-      out.raw(constant(StatusJson.mode(mode)));
-    } else {
-      for (int shift = 9; shift >= 0; shift -= 3) {
-        out.number(mode >> shift & 7);
-      }
-    }
-    return out.raw(QUOTE);
+  private static JsonGenerator time(JsonGenerator out, long millis) {
+    byte[] text = UtcText.of(millis);
+    return out.writeRawUTF8String(text, 0, text.length);
   }
 }

@@ -58,12 +58,15 @@ class JsonReaderTest {
         "\"\\'\"",
         "\ufeff{}",
         "{\"a\":null,\"a\":null}",
-        "NaN"
+        "NaN",
+        "[+1]",
+        "[1}"
       })
   void whatIsNoJsonIsRefused(String text) {
     assertThatThrownBy(() -> JsonReader.read(text))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("invalid JSON at character");
+        .hasMessageContaining("invalid JSON at character")
+        .hasMessageNotContainingAny("Feature", "Source");
   }
 
   @ParameterizedTest
@@ -76,11 +79,11 @@ class JsonReaderTest {
           [12               | 4
           [12x]             | 4
           [1,]              | 4
-          [0, 0123]         | 5
+          [0, 0123]         | 6
           {"a" 1}           | 6
           {"a":1,}          | 8
-          {"a":1,"a":2}     | 13
-          {"a":1,"a":"b"}   | 15
+          {"a":1,"a":2}     | 11
+          {"a":1,"a":"b"}   | 11
           {} x              | 4
           """)
   void anErrorNamesItsPosition(String text, int position) {

@@ -127,7 +127,7 @@ final class StatusLinesTest {
       String path = "/" + text();
       Json more = Json.object().put("number", time()).put("text", text()).put("none", null);
       Json expected = StatusJson.of(status, path);
-      more.forEach(expected::put);
+      more.members().forEach(expected::put);
 
       assertThat(new String(lines.line(status, path, more), StandardCharsets.UTF_8))
           .isEqualTo(expected + "\n");

@@ -1,5 +1,6 @@
 package io.cadastre.server.http;
 
+import io.cadastre.core.json.Json;
 import io.cadastre.server.quorum.HealthWarning;
 import java.util.List;
 
@@ -55,46 +56,26 @@ public record Health(
 
   /** As a JSON object, one member a line, with these texts as its warnings. */
   String toJson(List<String> shownWarnings) {
-    StringBuilder json = new StringBuilder("{\n");
-    member(json, "node", quoted(node));
-    member(json, "clusterId", quoted(clusterId));
-    member(json, "version", quoted(version));
-    member(json, "commit", quoted(commit));
-    member(json, "live", String.valueOf(live));
-    member(json, "ready", String.valueOf(ready));
-    member(json, "leader", String.valueOf(leader));
-    member(json, "role", quoted(role));
-    member(json, "state", quoted(state));
+    Json json =
+        Json.object()
+            .put("node", node)
+            .put("clusterId", clusterId)
+            .put("version", version)
+            .put("commit", commit)
+            .put("live", live)
+            .put("ready", ready)
+            .put("leader", leader)
+            .put("role", role)
+            .put("state", state);
     if (epoch > 0) {
-      member(json, "epoch", String.valueOf(epoch));
+      json.put("epoch", epoch);
     }
-    member(json, "term", String.valueOf(term));
-    member(json, "appliedIndex", String.valueOf(appliedIndex));
-    member(json, "leaderAddress", quoted(leaderAddress));
-    member(json, "backupAgeSeconds", String.valueOf(backupAgeSeconds));
-    List<String> quotedCodes = warningCodes().stream().map(Health::quoted).toList();
-    member(json, "warningCodes", "[" + String.join(", ", quotedCodes) + "]");
-    List<String> quotedWarnings = shownWarnings.stream().map(Health::quoted).toList();
-    json.append("  \"warnings\": [").append(String.join(", ", quotedWarnings)).append("]\n}\n");
-    return json.toString();
-  }
-
-  private static void member(StringBuilder json, String name, String value) {
-    json.append("  \"").append(name).append("\": ").append(value).append(",\n");
-  }
-
-  private static String quoted(String text) {
-    StringBuilder quoted = new StringBuilder("\"");
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      if (c == '"' || c == '\\') {
-        quoted.append('\\').append(c);
-      } else if (c < 0x20) {
-        quoted.append(String.format("\\u%04x", (int) c));
-      } else {
-        quoted.append(c);
-      }
-    }
-    return quoted.append('"').toString();
+    json.put("term", term)
+        .put("appliedIndex", appliedIndex)
+        .put("leaderAddress", leaderAddress)
+        .put("backupAgeSeconds", backupAgeSeconds)
+        .put("warningCodes", warningCodes())
+        .put("warnings", shownWarnings);
+    return json.toIndented(Json.ArrayLayout.INLINE) + "\n";
   }
 }

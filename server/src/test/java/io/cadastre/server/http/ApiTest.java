@@ -484,7 +484,8 @@ class ApiTest {
   @Tag("bad-input:http.body")
   void aBodyThatIsNone() throws Exception {
     assertThat(error(send(change("/v1/mkdir", "{\"path\":")), "message"))
-        .isEqualTo("body: invalid JSON at character 9: expected more input");
+        .asString()
+        .startsWith("body: invalid JSON at character 9: Unexpected end-of-input");
     assertThat(error(send(change("/v1/mkdir", "[1]")), "message"))
         .asString()
         .contains("expected a JSON object");

@@ -137,7 +137,7 @@ class HttpEndpointTest {
             }
             """);
     assertThat(source.health().toJson(source.health().warnings()))
-        .contains("\"warnings\": [\"the network is \\\"insecure\\\"\", \"a\\u000ab\\\\\"]");
+        .contains("\"warnings\": [\"the network is \\\"insecure\\\"\", \"a\\nb\\\\\"]");
   }
 
   @Test

@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import software.amazon.awssdk.regions.PartitionMetadata;
 import software.amazon.awssdk.regions.Region;
 
@@ -52,38 +51,26 @@ public final class IamPolicy {
             // The key policy of the AWS managed key grants its use.
             .filter(permission -> permission.resource() != Resource.KEY || key() != null)
             .toList();
-    List<String> statements = new ArrayList<>();
+    List<Json> statements = new ArrayList<>();
     for (Resource resource : Resource.values()) {
       List<S3Permission> some = granted.stream().filter(p -> p.resource() == resource).toList();
       if (!some.isEmpty()) {
         statements.add(statement(some, scope(resource)));
       }
     }
-    return "{\n  \"Version\": \"2012-10-17\",\n  \"Statement\": [\n"
-        + String.join(",\n", statements)
-        + "\n  ]\n}";
+    return Json.object()
+        .put("Version", "2012-10-17")
+        .put("Statement", statements)
+        .toIndented(Json.ArrayLayout.ONE_PER_LINE);
   }
 
-  private static String statement(List<S3Permission> permissions, Scope scope) {
-    String actions =
-        permissions.stream()
-            .map(permission -> '"' + permission.action + '"')
-            .collect(Collectors.joining(",\n        ", "[\n        ", "\n      ]"));
-    List<String> members =
-        new ArrayList<>(
-            List.of(
-                member("Effect", "Allow"),
-                "\"Action\": " + actions,
-                member("Resource", scope.arn())));
-    if (scope.condition() != null) {
-      members.add(member("Condition", scope.condition()));
-    }
-    return "    {\n      " + String.join(",\n      ", members) + "\n    }";
-  }
-
-  private static String member(String name, Object value) {
-    String object = Json.object().put(name, value).toString();
-    return object.substring(1, object.length() - 1).replaceFirst(":", ": ");
+  private static Json statement(List<S3Permission> permissions, Scope scope) {
+    Json statement =
+        Json.object()
+            .put("Effect", "Allow")
+            .putAll("Action", permissions, permission -> permission.action)
+            .put("Resource", scope.arn());
+    return scope.condition() == null ? statement : statement.put("Condition", scope.condition());
   }
 
   private Scope scope(Resource resource) {

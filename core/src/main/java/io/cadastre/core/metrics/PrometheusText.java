@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes metrics in Prometheus' text format 0.0.4. Written by hand rather than with Prometheus'
- * bridge for Dropwizard, because that knows neither help texts nor labels nor sums.
+ * Writes metrics in Prometheus' text format 0.0.4. The page {@code decisions.md} says why
+ * Prometheus' Java client does not.
  *
  * <p>A counter or meter {@code cadastre.calls.errors} becomes {@code cadastre_calls_errors_total};
  * a timer or histogram becomes a summary with quantiles of the last one to two minutes, timers in

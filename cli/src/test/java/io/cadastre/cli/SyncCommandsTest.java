@@ -156,8 +156,9 @@ final class SyncCommandsTest {
     assertThat(master.onlyCall().getListTasks().getEndedMax()).isZero();
     assertThat(json).hasSize(6);
     assertThat(json.get(0))
-        .startsWith("{\"type\":\"load\",\"taskId\":3,\"origin\":\"task\",\"state\":\"RUNNING\"")
+        .startsWith("{\"type\":\"load\",")
         .contains(
+            "\"taskId\":3,\"origin\":\"task\",\"state\":\"RUNNING\"",
             "\"expectedDirectories\":1200",
             "\"percent\":2,\"remainingMillis\":39000",
             "\"ended\":null",

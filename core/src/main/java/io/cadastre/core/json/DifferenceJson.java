@@ -1,5 +1,8 @@
 package io.cadastre.core.json;
 
+import static io.cadastre.core.json.JsonMapping.setIf;
+import static io.cadastre.core.json.Schema.Type.STRING;
+
 import io.cadastre.core.api.proto.Difference;
 import io.cadastre.core.api.proto.LoadMetadataProgress;
 import io.cadastre.core.inode.proto.InodeKind;
@@ -7,27 +10,40 @@ import java.util.Locale;
 
 /** What differs between the namespace and a store, as JSON. */
 public final class DifferenceJson {
+  private static final JsonMapping<Difference.Field> DIFFERENT_FIELD =
+      JsonMapping.of(Difference.Field.class, "DifferentField", "An attribute that differs.")
+          .has(
+              "name",
+              STRING,
+              "The attribute: size, modified, owner, group, mode, fingerprint or link target.")
+          .has("inNamespace", STRING, "Its value in the namespace.")
+          .has("inStore", STRING, "Its value in the store.");
+
+  private static final JsonMapping<Difference> DIFFERENCE =
+      JsonMapping.of(
+              Difference.class,
+              "Difference",
+              "A path that differs between the namespace and the store.")
+          .has("difference", STRING, "ONLY_IN_STORE, ONLY_IN_NAMESPACE, CHANGED or OTHER_KIND.")
+          .from(Difference::getKind)
+          .has("path", STRING, "The path.")
+          .nullable("inNamespace", STRING, "Its type in the namespace; null if it is not there.")
+          .from(
+              it -> setIf(it.getKind() != Difference.Kind.ONLY_IN_STORE, kind(it.getInNamespace())))
+          .nullable("inStore", STRING, "Its type in the store; null if it is not there.")
+          .from(
+              it -> setIf(it.getKind() != Difference.Kind.ONLY_IN_NAMESPACE, kind(it.getInStore())))
+          .array("fields", DIFFERENT_FIELD, "For CHANGED: the attributes that differ.");
+
+  public static final Schema SCHEMA = DIFFERENCE.schema();
+
   private DifferenceJson() {}
 
   public static Json of(Difference difference) {
-    boolean inNamespace = difference.getKind() != Difference.Kind.ONLY_IN_STORE;
-    boolean inStore = difference.getKind() != Difference.Kind.ONLY_IN_NAMESPACE;
-    return Json.object()
-        .put("difference", difference.getKind().name())
-        .put("path", difference.getPath())
-        .put("inNamespace", inNamespace ? kind(difference.getInNamespace()) : null)
-        .put("inStore", inStore ? kind(difference.getInStore()) : null)
-        .putAll(
-            "fields",
-            difference.getFieldsList(),
-            field ->
-                Json.object()
-                    .put("name", field.getName())
-                    .put("inNamespace", field.getInNamespace())
-                    .put("inStore", field.getInStore()));
+    return DIFFERENCE.toJson(difference);
   }
 
-  /** What comes behind all differences. */
+  /** The line after all differences. */
   public static Json summary(String path, long count, LoadMetadataProgress end) {
     return Json.object()
         .put("path", path)

@@ -2,12 +2,12 @@ package io.cadastre.server.http;
 
 import io.cadastre.core.json.Json;
 import io.cadastre.core.json.JsonReader;
+import io.cadastre.core.json.Schema;
 import io.cadastre.server.call.Right;
 import io.cadastre.server.http.request.ApiExchange;
 import io.cadastre.server.http.request.Field;
 import io.cadastre.server.http.request.OperationIds;
 import io.cadastre.server.http.request.Route;
-import io.cadastre.server.http.request.Schema;
 import io.cadastre.server.http.routes.CommonSchemas;
 import io.cadastre.server.http.routes.Routes;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.cadastre.server.http.request;
 
+import io.cadastre.core.json.Schema;
 import io.cadastre.server.call.Right;
 import java.util.List;
 

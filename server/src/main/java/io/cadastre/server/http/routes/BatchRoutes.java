@@ -1,18 +1,18 @@
 package io.cadastre.server.http.routes;
 
-import static io.cadastre.server.http.request.Schema.Type.STRING;
-import static io.cadastre.server.http.request.Schema.Type.STRING_MAP;
+import static io.cadastre.core.json.Schema.Type.STRING;
+import static io.cadastre.core.json.Schema.Type.STRING_MAP;
 
 import io.cadastre.core.api.FrameLimits;
 import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.FilePaths;
 import io.cadastre.core.json.Json;
+import io.cadastre.core.json.Schema;
 import io.cadastre.server.http.request.ApiCalls;
 import io.cadastre.server.http.request.Field;
 import io.cadastre.server.http.request.HttpStatus;
 import io.cadastre.server.http.request.ReadFields;
 import io.cadastre.server.http.request.Route;
-import io.cadastre.server.http.request.Schema;
 import java.util.List;
 import java.util.function.Function;
 

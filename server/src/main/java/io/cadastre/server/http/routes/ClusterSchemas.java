@@ -1,79 +1,26 @@
 package io.cadastre.server.http.routes;
 
-import static io.cadastre.server.http.request.Schema.Type.BOOLEAN;
-import static io.cadastre.server.http.request.Schema.Type.INTEGER;
-import static io.cadastre.server.http.request.Schema.Type.NUMBER;
-import static io.cadastre.server.http.request.Schema.Type.STRING;
-import static io.cadastre.server.http.request.Schema.Type.STRING_MAP;
+import static io.cadastre.core.json.Schema.Type.BOOLEAN;
+import static io.cadastre.core.json.Schema.Type.INTEGER;
+import static io.cadastre.core.json.Schema.Type.NUMBER;
+import static io.cadastre.core.json.Schema.Type.STRING;
+import static io.cadastre.core.json.Schema.Type.STRING_MAP;
 
-import io.cadastre.server.http.request.Schema;
-import io.cadastre.server.http.request.Schema.Type;
+import io.cadastre.core.json.QuorumJson;
+import io.cadastre.core.json.ReportJson;
+import io.cadastre.core.json.Schema;
+import io.cadastre.core.json.Schema.Type;
 
 /** The responses about masters. */
 final class ClusterSchemas {
-  private static final Schema MEMBER =
-      Schema.object("Member", "A master of the cluster.")
-          .has("name", STRING, "Its name.")
-          .has("role", STRING, "Its Raft role, such as LEADER or FOLLOWER.")
-          .has("voter", BOOLEAN, "False for a reader, which is a non-voting member.")
-          .has("raftAddress", STRING, "The host:port of its Raft port.")
-          .has("clientAddress", STRING, "The host:port of its gRPC port.")
-          .has("matchIndex", INTEGER, "The last log index that it is known to have.")
-          .has("commitIndex", INTEGER, "The last log index that it knows to be committed.")
-          .has(
-              "lastContactMillis",
-              INTEGER,
-              "The time since the leader last heard from it; 0 for the leader.")
-          .has(
-              "state",
-              STRING,
-              "Such as `serving`, `catching up`, `stalled`, `rolled back`, `away` or"
-                  + " `fetching 43 %`.")
-          .optional(
-              "behindEntries",
-              INTEGER,
-              "The number of entries that the leader has applied and this member has not.")
-          .optional("behindMillis", INTEGER, "The age of the oldest of those entries.")
-          .optional(
-              "diskFreeBytes",
-              INTEGER,
-              "The free space on its disk. Absent if the member did not respond.")
-          .optional(
-              "diskUsedBytes",
-              INTEGER,
-              "The used space on its disk. Absent if the member did not respond.")
-          .optional("version", STRING, "Its version. Absent if the member did not respond.")
-          .optional(
-              "commit",
-              STRING,
-              "The commit that it was built from. Absent if the member did not respond.");
-
   static final Schema QUORUM =
-      Schema.object("Quorum", "The members of the cluster.")
-          .has("clusterId", STRING, "The UUID of the cluster.")
-          .has("epoch", INTEGER, "The epoch of the cluster, which rises with each recovery.")
-          .has(
-              "conflicts",
-              STRING.array(),
-              "One message for each running master of another epoch or Raft group.")
-          .has("term", INTEGER, "The current Raft term.")
-          .has("leader", STRING, "The name of the leader; empty if there is none.")
-          .has("members", Type.of(MEMBER).array(), "All members.")
+      QuorumJson.SCHEMA
           .has("answeredBy", STRING, "The name of the master that received the request.")
           .has("pages", STRING_MAP, "The HTTP address of each master, by name.");
 
-  private static final Schema REPORT_LINE =
-      Schema.object("ReportLine", "One fact about a master.")
-          .has("section", STRING, "The heading under which `cadastre report` prints it.")
-          .has("key", STRING, "Its label for people.")
-          .has("value", STRING, "Its value as text.")
-          .has("name", STRING, "The label in camelCase.")
-          .nullable("number", INTEGER, "The value, if it is an integer.")
-          .optional("code", STRING, "For a warning: its code, as in `/health`.");
-
   static final Schema REPORT =
       Schema.object("Report", "The state of one master.")
-          .has("lines", Type.of(REPORT_LINE).array(), "The lines of the report.");
+          .has("lines", Type.of(ReportJson.LINE_SCHEMA).array(), "The lines of the report.");
 
   private static final Schema WARNING =
       Schema.object("Warning", "A condition that needs an operator's attention.")

@@ -1,9 +1,8 @@
 package io.cadastre.server.http.routes;
 
+import static io.cadastre.core.json.Schema.Type.BOOLEAN;
+import static io.cadastre.core.json.Schema.Type.STRING;
 import static io.cadastre.server.http.request.Field.optional;
-import static io.cadastre.server.http.request.Schema.Type.BOOLEAN;
-import static io.cadastre.server.http.request.Schema.Type.INTEGER;
-import static io.cadastre.server.http.request.Schema.Type.STRING;
 
 import io.cadastre.core.api.FeedStart;
 import io.cadastre.core.api.proto.CallRequest;
@@ -19,6 +18,7 @@ import io.cadastre.core.config.DurationType;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.FeedJson;
 import io.cadastre.core.json.Json;
+import io.cadastre.core.json.Schema;
 import io.cadastre.server.http.request.ApiCalls;
 import io.cadastre.server.http.request.ApiExchange;
 import io.cadastre.server.http.request.Arguments;
@@ -26,38 +26,15 @@ import io.cadastre.server.http.request.Field;
 import io.cadastre.server.http.request.HttpStatus;
 import io.cadastre.server.http.request.ReadFields;
 import io.cadastre.server.http.request.Route;
-import io.cadastre.server.http.request.Schema;
 import java.util.List;
 
 /** The routes for change feeds. */
 record FeedRoutes(ApiSources sources, ApiCalls calls) {
   private static final long MAX_WAIT_MILLIS = 60_000;
 
-  private static final Schema MOUNT =
-      Schema.object("FeedMount", "A mount that a feed covers.")
-          .has("path", STRING, "The mount point.")
-          .has(
-              "sources",
-              STRING.array(),
-              "How it learns of changes that bypass Cadastre; empty if it does not.");
-
-  private static final Schema FEED =
-      Schema.object("Feed", "The change feed of a directory.")
-          .has("path", STRING, "The directory.")
-          .has("maxAgeMillis", INTEGER, "How long a change is retained.")
-          .has("maxBytes", INTEGER, "The limit of `bytes`.")
-          .has("changes", INTEGER, "The number of retained changes.")
-          .has("bytes", INTEGER, "Their uncompressed size.")
-          .time("retainedSince", "Every change after this time is retained.")
-          .time("lastChange", "The time of the newest change; null if there was none.")
-          .has(
-              "mounts",
-              Schema.Type.of(MOUNT).array(),
-              "The mounts around and below the directory.");
-
   private static final Schema FEEDS =
       Schema.object("Feeds", "The feeds whose paths the caller may see.")
-          .has("feeds", Schema.Type.of(FEED).array(), "The feeds, by path.");
+          .has("feeds", Schema.Type.of(FeedJson.FEED_SCHEMA).array(), "The feeds, by path.");
 
   private static final Schema UPDATED =
       Schema.object("FeedUpdated", "A feed was created, changed or removed.")
@@ -66,49 +43,10 @@ record FeedRoutes(ApiSources sources, ApiCalls calls) {
           .has("changed", BOOLEAN, "False if the feed already had these settings.")
           .optional("notice", STRING, "A warning about mounts that miss outside changes.");
 
-  private static final Schema CHANGE =
-      Schema.object("FeedChange", "A change, with the attributes of its entry.")
-          .has(
-              "change",
-              STRING,
-              "`existing`, `created`, `completed`, `changed`, `renamed`, `deleted` or `reset`.")
-          .has("path", STRING, "The absolute path.")
-          .optional("oldPath", STRING, "The previous path of a renamed entry.")
-          .has("type", STRING, "`file`, `directory` or `symlink`.")
-          .has("size", INTEGER, "The size in bytes.")
-          .has(
-              "incomplete",
-              BOOLEAN,
-              "True for a file that is still being written, or was abandoned.")
-          .optional("storeUri", STRING, "The location in the store, while the store is mounted.")
-          .optional(
-              "fingerprint",
-              STRING,
-              "The store's version identifier, which may also change with a `chmod`.")
-          .optional(
-              "contentVersion",
-              STRING,
-              "For a complete file: identifies the file and its contents.")
-          .has(
-              "newContents",
-              BOOLEAN,
-              "True if a complete file is new to the reader, or has new contents.")
-          .optional(
-              "id",
-              INTEGER,
-              "The inode id. A deleted or reset directory may lack it, and the next three.")
-          .optional("owner", STRING, "The owning user.")
-          .optional("group", STRING, "The owning group.")
-          .optional("mode", STRING, "The permission bits as four octal digits.")
-          .time("modified", "The modification time; null for a directory.")
-          .time("time", "When the namespace changed; for `existing`, the time of the listed state.")
-          .has("stateIndex", INTEGER, "The state index at that time.")
-          .has("position", STRING, "Resumes after this change.");
-
   private static final Schema PAGE =
       Schema.object("FeedPage", "The next changes below a directory.")
           .including(CommonSchemas.READ_INFO)
-          .has("changes", Schema.Type.of(CHANGE).array(), "The changes, in order.")
+          .has("changes", Schema.Type.of(FeedJson.CHANGE_SCHEMA).array(), "The changes, in order.")
           .has(
               "position",
               STRING,

@@ -1,12 +1,12 @@
 package io.cadastre.server.http.routes;
 
-import static io.cadastre.server.http.request.Schema.Type.BOOLEAN;
-import static io.cadastre.server.http.request.Schema.Type.INTEGER;
-import static io.cadastre.server.http.request.Schema.Type.STRING;
+import static io.cadastre.core.json.Schema.Type.BOOLEAN;
+import static io.cadastre.core.json.Schema.Type.INTEGER;
+import static io.cadastre.core.json.Schema.Type.STRING;
 
 import io.cadastre.core.json.EntryField;
-import io.cadastre.server.http.request.Schema;
-import io.cadastre.server.http.request.Schema.Type;
+import io.cadastre.core.json.Schema;
+import io.cadastre.core.json.Schema.Type;
 
 /** The responses about files and directories. */
 final class FileSchemas {

@@ -3,6 +3,7 @@ package io.cadastre.server.http.routes;
 import static io.cadastre.server.http.request.Field.optional;
 import static io.cadastre.server.http.request.Field.required;
 
+import io.cadastre.core.json.MountJson;
 import io.cadastre.server.http.request.ApiCalls;
 import io.cadastre.server.http.request.Field;
 import io.cadastre.server.http.request.Route;
@@ -167,7 +168,7 @@ final class MountRoutes {
                 optional(
                     "timeout", Field.Type.DURATION, "The timeout of the request, such as 2m.")),
             exchange -> MountsResource.check(calls, exchange))
-        .returns(MountSchemas.CHECKED, MountSchemas.ACCESS_POLICY)
+        .returns(MountJson.CHECKED_SCHEMA, MountJson.ACCESS_POLICY_SCHEMA)
         .example(
             """
             {"path":"/files"}

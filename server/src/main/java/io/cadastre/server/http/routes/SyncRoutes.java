@@ -5,13 +5,14 @@ import static io.cadastre.server.http.request.Field.required;
 
 import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.Invalidate;
+import io.cadastre.core.json.DifferenceJson;
 import io.cadastre.core.json.Json;
+import io.cadastre.core.json.Schema;
 import io.cadastre.server.http.request.ApiCalls;
 import io.cadastre.server.http.request.ApiExchange;
 import io.cadastre.server.http.request.Arguments;
 import io.cadastre.server.http.request.Field;
 import io.cadastre.server.http.request.Route;
-import io.cadastre.server.http.request.Schema;
 import java.util.List;
 
 /** The routes that compare the namespace with stores. */
@@ -61,7 +62,7 @@ final class SyncRoutes {
             "Compares the namespace with the store and changes nothing, like `fs diff`.",
             List.of(Field.PATH, Field.RECURSIVE),
             new DiffResource(sources))
-        .returns(SyncSchemas.DIFFERENCE, SyncSchemas.DIFF_END)
+        .returns(DifferenceJson.SCHEMA, SyncSchemas.DIFF_END)
         .example(
             "path=/data",
             """

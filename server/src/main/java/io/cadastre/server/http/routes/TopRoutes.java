@@ -1,5 +1,7 @@
 package io.cadastre.server.http.routes;
 
+import static io.cadastre.core.json.Schema.Type.BOOLEAN;
+import static io.cadastre.core.json.Schema.Type.STRING;
 import static io.cadastre.server.http.request.Field.optional;
 import static io.cadastre.server.http.request.Field.required;
 
@@ -11,6 +13,7 @@ import io.cadastre.core.api.proto.CancelTask;
 import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.api.proto.TopRequest;
 import io.cadastre.core.json.Json;
+import io.cadastre.core.json.Schema;
 import io.cadastre.core.json.TopJson;
 import io.cadastre.server.call.Right;
 import io.cadastre.server.http.request.ApiCalls;
@@ -26,6 +29,12 @@ import java.util.function.Function;
 
 /** The routes that show who causes load, and cancel running work. */
 record TopRoutes(ClusterTop top, ApiCalls calls) {
+  private static final Schema CANCELLED =
+      Schema.object("Cancelled", "The result of a cancellation.")
+          .has("id", STRING, "The id from the request.")
+          .has("cancelled", BOOLEAN, "False if the task or change had ended or been cancelled.")
+          .optional("notice", STRING, "Why a rename may run to its end nevertheless.");
+
   List<Route> routes() {
     return List.of(topRoute(), cancelRoute());
   }
@@ -47,7 +56,7 @@ record TopRoutes(ClusterTop top, ApiCalls calls) {
                 optional("master", Field.Type.TEXT, "Covers only the master of this name.")),
             this::report)
         .by(Right.OPERATOR)
-        .returns(TopSchemas.TOP)
+        .returns(TopJson.SCHEMA)
         .example(
             "limit=1",
             """
@@ -80,7 +89,7 @@ record TopRoutes(ClusterTop top, ApiCalls calls) {
                     Field.Type.TEXT,
                     "A call id, a task id, or the path of a rename or delete, as in `/v1/top`.")),
             this::cancel)
-        .returns(TopSchemas.CANCELLED)
+        .returns(CANCELLED)
         .example(
             """
             {"id":"mjx3k2a1@m1"}

@@ -1,4 +1,4 @@
-package io.cadastre.server.http.request;
+package io.cadastre.core.json;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -6,8 +6,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Describes a JSON object in a response, for the reference page and the OpenAPI document. {@code
- * HttpApiTest} checks real responses against it.
+ * Describes a JSON object in a response, for the reference page and the OpenAPI document. If
+ * commands print the object too, a {@link JsonMapping} declares it. {@code HttpApiTest} checks real
+ * responses against it.
  *
  * @param included schemas whose properties this object also has
  */
@@ -96,7 +97,7 @@ public record Schema(String name, String description, List<Schema> included, Lis
         .flatMap(other -> Stream.concat(Stream.of(other), other.referenced()));
   }
 
-  private Schema with(Property property) {
+  Schema with(Property property) {
     return new Schema(name, description, included, append(own, property));
   }
 

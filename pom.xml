@@ -67,6 +67,7 @@
     <!-- What Hadoop's own tests were built with. -->
     <hadoop.assertj.version>3.12.2</hadoop.assertj.version>
     <commons-cli.version>1.11.0</commons-cli.version>
+    <commons-io.version>2.22.0</commons-io.version>
     <clojure.version>1.12.8</clojure.version>
     <test.check.version>1.1.3</test.check.version>
     <!-- Take only a version whose sqs module is published too. -->
@@ -150,6 +151,7 @@
       <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>${caffeine.version}</version></dependency>
       <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><version>${metrics.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
+      <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId><version>${commons-io.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-common</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-proto</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-client</artifactId><version>${ratis.version}</version></dependency>

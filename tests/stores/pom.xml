@@ -51,8 +51,6 @@
     </dependency>
     <!-- S3Proxy needs a newer version than the Azure store brings. -->
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>2.23</version><scope>test</scope></dependency>
-    <!-- hadoop-azure expects it from hadoop-common. -->
-    <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId><version>2.22.0</version><scope>test</scope></dependency>
     <!-- Hadoop's s3a, with the few modules of the SDK that it needs instead of the whole bundle. -->
     <dependency>
       <groupId>org.apache.hadoop</groupId>

@@ -46,11 +46,11 @@ class KeyFileTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "ONE %s user='trino' groups='a b',c rw=s3://lake/a/,",
-        "ONE '%s' user=\u201ctrino\u201d, groups=\"a b\";c; rw='s3://lake/a/';",
-        "; old\nONE \"%s\" \"user=trino\" groups=\"a b,c\" rw=lake/a, # it's new"
+        "ONE %s user='trino' groups='a b',c, rw=s3://lake/a/",
+        "ONE '%s' user=\u201ctrino\u201d groups=\"a b\",c rw='s3://lake/a/'",
+        "; old\nONE \"%s\" \"user=trino\" groups=\"a b,c\" rw=lake/a # it's new"
       })
-  void quotesAndFinalSeparatorsAreNotPartOfAValue(String line) throws IOException {
+  void quotesAreNotPartOfAValue(String line) throws IOException {
     assertThat(new KeyFile(write(line.formatted(SECRET))).keys().get("ONE").toLine())
         .isEqualTo("ONE " + SECRET + " user=trino groups=\"a b,c\" rw=s3://lake/a/");
   }
@@ -78,6 +78,10 @@ class KeyFileTest {
         "TWO %s user=\"a ro=*",
         "TWO %s user='a ro=*",
         "TWO %s user=a;b ro=*",
+        "TWO %s user=a,b ro=*",
+        "TWO %s user=a groups=b;c ro=*",
+        "TWO %s user=a ro=lake/a,",
+        "TWO %s user=a ro=lake/a;",
         "TWO %s user=a ro=lake/a/,lake/b/",
         "TWO %s user=a ro=lake/a/ ;rw=*",
         "TWO short user=a ro=*",

@@ -6,21 +6,18 @@ import io.cadastre.cli.base.NamespacePathConverter;
 import io.cadastre.cli.base.RepeatedCommand;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.core.api.FrameLimits;
+import io.cadastre.core.config.FileText;
+import io.cadastre.core.config.TypedText;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.Json;
-import java.io.BufferedInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
+import java.io.Reader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -40,7 +37,17 @@ public final class InvalidateCommand extends RepeatedCommand<String> {
   private static final int MAX_BATCH_CHARS = 50_000;
 
   /** Longer than any valid path, which then gets its usual error. */
-  private static final int MAX_LINE_BYTES = 64 << 10;
+  private static final int MAX_LINE_CHARS = 64 << 10;
+
+  /**
+   * What a log or a table has between its columns. Spaces are common in names, so they count only
+   * before a path or a number, and after an extension.
+   */
+  private static final Pattern COLUMNS_OF_LINE =
+      Pattern.compile("[\\p{Cc},;|]|\\s(?=/|\\d[\\d\\s:.TZ+-]*$)|(?<=\\.\\w{1,10})\\s");
+
+  /** The shell has split the arguments, but leaves the line ends of a file in them. */
+  private static final Pattern COLUMNS_OF_ARGUMENT = Pattern.compile("\\p{Cc}|[,;]$");
 
   private static final Set<ErrorCode> OF_ONE_PATH =
       Set.of(
@@ -65,12 +72,10 @@ public final class InvalidateCommand extends RepeatedCommand<String> {
           "Absolute path. Without one, or with -, read one path per line from standard input.")
   private List<String> paths = List.of();
 
-  private final List<String> batch = new ArrayList<>();
+  /** Each entry is one path, or that path with and without its trailing blanks. */
+  private final List<List<String>> batch = new ArrayList<>();
 
-  /** Other readings of the batch's entries. They are not counted, and their errors not reported. */
-  private final List<String> guesses = new ArrayList<>();
-
-  private boolean warnedOfColumns;
+  private int batchPaths;
   private int batchChars;
   private long invalidated;
 
@@ -90,9 +95,9 @@ public final class InvalidateCommand extends RepeatedCommand<String> {
   protected ExitCodes run(MetadataClient client, String unused) throws IOException {
     for (String path : paths.isEmpty() ? List.of(STANDARD_INPUT) : paths) {
       if (path.equals(STANDARD_INPUT)) {
-        read(client, new BufferedInputStream(context().environment().input()));
+        read(client, FileText.reader(context().environment().input()));
       } else {
-        add(client, path, PathReadings::ofArgument);
+        addTyped(client, "", path, COLUMNS_OF_ARGUMENT);
       }
     }
     flush(client);
@@ -103,115 +108,113 @@ public final class InvalidateCommand extends RepeatedCommand<String> {
   }
 
   /** Sends what it has whenever the input pauses, so that it can follow a log. */
-  private void read(MetadataClient client, InputStream input) throws IOException {
-    ByteArrayOutputStream line = new ByteArrayOutputStream();
+  private void read(MetadataClient client, Reader input) throws IOException {
+    StringBuilder line = new StringBuilder();
+    long number = 1;
     int previous = 0;
-    for (int next = input.read();
-        next >= 0 || line.size() > 0;
-        next = next < 0 ? next : input.read()) {
-      if (!nulls && previous == '\r' && next == '/') {
-        // A carriage return alone ends a line only before a path, because a name may contain one.
-        addLine(client, line.toByteArray());
-        line.reset();
-      }
-      previous = next;
-      if (next < 0 || next == (nulls ? 0 : '\n')) {
-        addLine(client, line.toByteArray());
-        line.reset();
+    for (int next = input.read(); next >= 0; next = input.read()) {
+      if (nulls ? next == 0 : next == '\r' || next == '\n') {
+        if (previous != '\r' || next != '\n') {
+          addLine(client, number++, line.toString());
+        }
+        line.setLength(0);
       } else if (next == 0) {
         throw CliFailure.usage(
             "The input has a NUL character; pass -0 for `find -print0`, or convert UTF-16 to UTF-8");
-      } else if (line.size() < MAX_LINE_BYTES) {
-        line.write(next);
+      } else if (line.length() < MAX_LINE_CHARS) {
+        line.append((char) next);
       }
-      if (!batch.isEmpty() && input.available() == 0) {
+      previous = next;
+      if (!batch.isEmpty() && !input.ready()) {
         flush(client);
       }
     }
+    addLine(client, number, line.toString());
   }
 
-  private void addLine(MetadataClient client, byte[] bytes) {
-    try {
-      String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-      // A byte order mark, and the end of a Windows line.
-      String path = nulls ? text : text.replaceAll("^\uFEFF|\r$", "");
-      if (!path.isBlank()) {
-        add(client, path, nulls ? unused -> PathReadings.LITERAL : PathReadings::ofLine);
-      }
-    } catch (CharacterCodingException e) {
-      report(
-          new MetadataException(
-              ErrorCode.INVALID_PATH,
-              "A path is not UTF-8: " + new String(bytes, StandardCharsets.UTF_8)));
+  private void addLine(MetadataClient client, long number, String line) {
+    if (line.isBlank()) {
+      return;
+    }
+    String place = (nulls ? "Entry " : "Line ") + number + " of the input: ";
+    if (!FileText.isText(line)) {
+      refuse(place + "the path is not UTF-8");
+    } else if (nulls) {
+      add(client, place, Stream.of(line));
+    } else {
+      addTyped(client, place, line, COLUMNS_OF_LINE);
     }
   }
 
-  private void add(MetadataClient client, String path, Function<String, PathReadings> readings) {
+  /**
+   * Almost any text is a valid name, so a row of a table would silently invalidate a name that does
+   * not exist. The row is invalidated despite its error, because it may be a name.
+   */
+  private void addTyped(MetadataClient client, String place, String text, Pattern columns) {
+    String stripped = TypedText.stripped(text);
+    if (columns.matcher(stripped).find()) {
+      refuse(
+          place
+              + "'"
+              + output().name(text)
+              + "' could have several columns, but is invalidated only as one path. Pass one path"
+              + " per line, or use -0 for literal names");
+    }
+    add(client, place, Stream.of(text, stripped));
+  }
+
+  private void add(MetadataClient client, String place, Stream<String> spellings) {
+    List<String> entry;
     try {
-      batch.add(new NamespacePathConverter().convert(path).toString());
-      guess(path, readings.apply(path));
+      entry =
+          spellings
+              .distinct()
+              .map(path -> new NamespacePathConverter().convert(path).toString())
+              .toList();
     } catch (TypeConversionException e) {
-      report(new MetadataException(ErrorCode.INVALID_PATH, e.getMessage()));
+      refuse(place + e.getMessage());
+      return;
     }
-    batchChars += path.length();
-    if (batch.size() == FrameLimits.MAX_INVALIDATED_PATHS || batchChars >= MAX_BATCH_CHARS) {
+    if (batchPaths + entry.size() > FrameLimits.MAX_INVALIDATED_PATHS
+        || batchChars >= MAX_BATCH_CHARS) {
       flush(client);
     }
+    batch.add(entry);
+    batchPaths += entry.size();
+    batchChars += entry.stream().mapToInt(String::length).sum();
   }
 
-  /** Invalidating a path needlessly costs only a sync. */
-  private void guess(String path, PathReadings readings) {
-    for (String other : readings.others()) {
-      try {
-        guesses.add(new NamespacePathConverter().convert(other).toString());
-        batchChars += other.length();
-      } catch (TypeConversionException notAPath) {
-        // The entry cannot have meant this.
-      }
-    }
-    if (readings.hasColumns() && !warnedOfColumns) {
-      warnedOfColumns = true;
-      output()
-          .warn(
-              "'"
-                  + output().name(path)
-                  + "' may have several columns, so both the whole text and each column that is a"
-                  + " path are invalidated, in all such entries. Pass one path per line, or use -0"
-                  + " for literal names");
-    }
+  private void refuse(String problem) {
+    report(new MetadataException(ErrorCode.INVALID_PATH, problem));
   }
 
   private void flush(MetadataClient client) {
-    invalidated += send(client, batch, this::report);
-    for (int from = 0; from < guesses.size(); from += FrameLimits.MAX_INVALIDATED_PATHS) {
-      int to = Math.min(guesses.size(), from + FrameLimits.MAX_INVALIDATED_PATHS);
-      send(client, guesses.subList(from, to), refused -> {});
-    }
+    invalidated += send(client, batch);
     batch.clear();
-    guesses.clear();
+    batchPaths = 0;
     batchChars = 0;
   }
 
   /**
    * A call takes all of its paths or none, so a refused one is halved to find the cause.
    *
-   * @return the number of accepted paths
+   * @return the number of accepted entries
    */
-  private int send(MetadataClient client, List<String> some, Consumer<MetadataException> refused) {
+  private int send(MetadataClient client, List<List<String>> some) {
     try {
       if (!some.isEmpty()) {
-        client.invalidate(some, recursive);
+        client.invalidate(some.stream().flatMap(List::stream).toList(), recursive);
       }
       return some.size();
     } catch (MetadataException e) {
       if (!OF_ONE_PATH.contains(e.code())) {
         throw e;
       } else if (some.size() == 1) {
-        refused.accept(e);
+        report(e);
         return 0;
       } else {
-        return send(client, some.subList(0, some.size() / 2), refused)
-            + send(client, some.subList(some.size() / 2, some.size()), refused);
+        return send(client, some.subList(0, some.size() / 2))
+            + send(client, some.subList(some.size() / 2, some.size()));
       }
     }
   }

@@ -6,6 +6,7 @@ import io.cadastre.cli.base.PropertiesFile;
 import io.cadastre.core.config.ClusterMember;
 import io.cadastre.core.config.ConfigScope;
 import io.cadastre.core.config.ConfigurationLoader;
+import io.cadastre.core.config.TypedText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -98,7 +99,8 @@ record LocalSetup(LocalDirectory directory, JournalTools tools) {
   /** As the configuration reads it: a variable or a comment only looks like one here. */
   static String literal(Path path) {
     String text = path.toString();
-    return text.indexOf('$') >= 0 || text.indexOf('#') >= 0 ? "'" + text + "'" : text;
+    boolean needsQuotes = text.contains("$") || text.contains("#") || TypedText.isAmbiguous(text);
+    return needsQuotes ? "'" + text + "'" : text;
   }
 
   private void write(ClusterMember member, Map<String, String> values) {

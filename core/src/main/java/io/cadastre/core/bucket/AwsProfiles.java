@@ -62,7 +62,7 @@ public final class AwsProfiles {
     try {
       parse(FileText.read(file, MAX_BYTES).lines().toList(), sectionPrefix);
     } catch (IOException e) {
-      throw MetadataException.invalid("AWS profiles", file + ": " + IoErrors.text(e));
+      throw MetadataException.invalid("AWS profiles", IoErrors.text(file, e));
     }
   }
 

@@ -30,7 +30,7 @@ public final class BareNumbers {
    * @param usual the default, or a typical value
    */
   public static Optional<String> durationWarning(String text, String field, Duration usual) {
-    return duration(WrittenText.stripped(text), usual).map(warning -> field + ": " + warning);
+    return duration(TypedText.stripped(text), usual).map(warning -> field + ": " + warning);
   }
 
   /**

@@ -153,11 +153,7 @@ public final class ConfigKey<T> {
 
   /** As {@link #warning}, for a valid text. */
   Optional<String> warningAbout(String text) {
-    return type.warning(value(text), defaultText()).or(() -> remark(text));
-  }
-
-  Optional<String> remark(String text) {
-    return WrittenText.remark(text, type);
+    return type.warning(value(text), defaultText());
   }
 
   /** The text without the blanks and quotes around it. */

@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -26,7 +25,7 @@ import java.util.TreeMap;
  */
 public final class ConfigurationLoader {
   /** A configuration file is a few kilobytes; whatever is larger than this was given by mistake. */
-  static final long MAX_FILE_BYTES = 1 << 20;
+  static final int MAX_FILE_BYTES = 1 << 20;
 
   private final ConfigScope scope;
   private final List<String> problems = new ArrayList<>();
@@ -68,7 +67,7 @@ public final class ConfigurationLoader {
         throw MetadataException.invalid(argument, "expected -Dkey=value");
       }
       overrides.put(
-          WrittenText.stripped(argument.substring(2, equals)), argument.substring(equals + 1));
+          TypedText.stripped(argument.substring(2, equals)), argument.substring(equals + 1));
     }
     return overrides;
   }
@@ -83,12 +82,12 @@ public final class ConfigurationLoader {
   public static Map<String, String> written(Path file) {
     Map<String, String> values = new TreeMap<>();
     for (PropertiesReader.Entry entry : entries(file)) {
-      String name = WrittenText.stripped(entry.key());
+      String name = TypedText.stripped(entry.key());
       String place = "; " + file + ":" + entry.line();
       if (!entry.swallowed().isEmpty()) {
         throw unreadable(file, "has a single backslash; write it twice" + place, null);
       }
-      if (values.put(name, WrittenText.stripped(entry.value())) != null) {
+      if (values.put(name, TypedText.stripped(entry.value())) != null) {
         throw unreadable(
             file, "sets " + WrittenText.visible(name) + " twice; remove one of them" + place, null);
       }
@@ -100,7 +99,7 @@ public final class ConfigurationLoader {
     Map<String, Integer> lines = new HashMap<>();
     for (PropertiesReader.Entry entry : entries(file)) {
       String origin = file + ":" + entry.line();
-      String name = WrittenText.stripped(entry.key());
+      String name = TypedText.stripped(entry.key());
       if (name.isEmpty()) {
         problems.add("line without a key: expected key=value; " + origin);
         continue;
@@ -139,17 +138,12 @@ public final class ConfigurationLoader {
       if (Files.isDirectory(file)) {
         throw unreadable(file, "is a directory", null);
       }
-      if (Files.size(file) > MAX_FILE_BYTES) {
-        throw unreadable(file, "is larger than " + MAX_FILE_BYTES + " bytes", null);
-      }
-      return PropertiesReader.read(Files.readAllBytes(file));
+      return PropertiesReader.read(FileText.read(file, MAX_FILE_BYTES));
     } catch (NoSuchFileException e) {
       throw unreadable(
           file, "does not exist; copy conf/cadastre-site.properties.template to create it", e);
     } catch (IOException e) {
       throw unreadable(file, "cannot be read: " + IoErrors.text(e), e);
-    } catch (PropertiesReader.MalformedLineException e) {
-      throw unreadable(file, "cannot be read: " + e.getMessage() + "; " + file + ":" + e.line(), e);
     }
   }
 
@@ -185,20 +179,9 @@ public final class ConfigurationLoader {
 
   private void put(ConfigKey<?> key, String text, String origin) {
     try {
-      Object value = key.parse(text, origin);
-      settings.put(key, new Configuration.Setting(text, value, origin));
-      // A path that exists stays usable, whatever its name.
-      if (key.scopes().contains(scope) && isMissingPath(value)) {
-        key.remark(text)
-            .ifPresent(remark -> problems.add(key.name() + ": " + remark + "; " + origin));
-      }
+      settings.put(key, new Configuration.Setting(text, key.parse(text, origin), origin));
     } catch (MetadataException e) {
       problems.add(e.getMessage());
     }
-  }
-
-  private static boolean isMissingPath(Object value) {
-    Object present = value instanceof Optional<?> optional ? optional.orElse(null) : value;
-    return present instanceof Path path && Files.notExists(path);
   }
 }

@@ -1,28 +1,35 @@
 package io.cadastre.core.config;
 
+import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
+import java.io.InputStreamReader;
+import java.io.Reader;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CodingErrorAction;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import org.apache.commons.io.ByteOrderMark;
+import org.apache.commons.io.input.BOMInputStream;
 
 /**
- * The text of a configuration file: UTF-8, or UTF-16 as Windows saves it, with or without a
- * byte-order mark. What other bytes may mean would be a guess.
+ * Turns the bytes of a user's file into text. They are UTF-8, unless a byte order mark says that
+ * they are UTF-16.
  */
 public final class FileText {
-  private static final int BYTE_ORDER_MARK = 0xFEFF;
-  private static final int BYTE_ORDER_MARK_SWAPPED = 0xFFFE;
+  /** Stands for invalid bytes. Valid text has no half of a surrogate pair. */
+  private static final char INVALID = '\udc00';
 
   private FileText() {}
 
   /**
    * Reads a whole file.
    *
-   * @throws IOException also if it is larger than {@code maxBytes}, or is not text
+   * @throws IOException also if it is larger than {@code maxBytes}, or is not text; the message
+   *     never quotes the file
    */
   public static String read(Path file, int maxBytes) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
@@ -30,39 +37,34 @@ public final class FileText {
       if (bytes.length > maxBytes) {
         throw new IOException("the file is larger than " + maxBytes + " bytes");
       }
-      return decode(bytes);
-    } catch (PropertiesReader.MalformedLineException e) {
-      throw new IOException("line " + e.line() + " has " + e.getMessage(), e);
+      String text = reader(new ByteArrayInputStream(bytes)).readAllAsString();
+      List<String> lines = isText(text) ? List.of() : text.lines().toList();
+      for (int i = 0; i < lines.size(); i++) {
+        if (!isText(lines.get(i))) {
+          throw new IOException("line " + (i + 1) + " is not UTF-8 text; save the file as UTF-8");
+        }
+      }
+      return text;
     }
   }
 
-  static String decode(byte[] bytes) throws PropertiesReader.MalformedLineException {
-    Charset charset = charset(bytes);
-    ByteBuffer in = ByteBuffer.wrap(bytes);
-    String text;
-    try {
-      text = charset.newDecoder().decode(in).toString();
-    } catch (CharacterCodingException e) {
-      // The decoder stops in front of what it does not understand.
-      String before = new String(bytes, 0, in.position(), charset);
-      throw new PropertiesReader.MalformedLineException(
-          before.split("\r\n|\r|\n", -1).length,
-          "a byte that is not " + charset + "; save the file as UTF-8",
-          e);
-    }
-    return text.startsWith("\uFEFF") ? text.substring(1) : text;
+  /** Reads past invalid bytes, so the caller must check each line with {@link #isText}. */
+  public static Reader reader(InputStream bytes) throws IOException {
+    BOMInputStream marked =
+        BOMInputStream.builder()
+            .setInputStream(bytes)
+            .setByteOrderMarks(ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE)
+            .get();
+    CharsetDecoder decoder =
+        Charset.forName(marked.hasBOM() ? marked.getBOMCharsetName() : "UTF-8")
+            .newDecoder()
+            .onMalformedInput(CodingErrorAction.REPLACE)
+            .replaceWith(String.valueOf(INVALID));
+    return new BufferedReader(new InputStreamReader(marked, decoder));
   }
 
-  /** A key begins with a letter of ASCII: one of the two bytes of such a character is zero. */
-  private static Charset charset(byte[] bytes) {
-    if (bytes.length < 2) {
-      return StandardCharsets.UTF_8;
-    }
-    int first = (bytes[0] & 0xff) << 8 | (bytes[1] & 0xff);
-    if (first == BYTE_ORDER_MARK || (bytes[0] == 0 && bytes[1] != 0)) {
-      return StandardCharsets.UTF_16BE;
-    }
-    boolean littleEndian = first == BYTE_ORDER_MARK_SWAPPED || (bytes[0] != 0 && bytes[1] == 0);
-    return littleEndian ? StandardCharsets.UTF_16LE : StandardCharsets.UTF_8;
+  /** False for invalid bytes, and for NUL, which UTF-16 without a byte order mark is full of. */
+  public static boolean isText(String text) {
+    return text.codePoints().noneMatch(c -> c == INVALID || c == 0);
   }
 }

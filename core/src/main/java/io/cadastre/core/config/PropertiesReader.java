@@ -25,34 +25,20 @@ final class PropertiesReader {
     }
   }
 
-  /** A line that cannot be read. */
-  static final class MalformedLineException extends Exception {
-    private static final long serialVersionUID = 1L;
-
-    private final int line;
-
-    MalformedLineException(int line, String message, Throwable cause) {
-      super(message, cause);
-      this.line = line;
-    }
-
-    int line() {
-      return line;
-    }
-  }
-
   /** Letters that mean something behind a backslash. */
   private static final String ESCAPES = "tnrfu";
 
   private PropertiesReader() {}
 
-  static List<Entry> read(byte[] bytes) throws MalformedLineException {
-    String text = FileText.decode(bytes);
+  /**
+   * @throws IOException naming the line of a malformed escape
+   */
+  static List<Entry> read(String text) throws IOException {
     List<Entry> entries = new ArrayList<>();
     String[] lines = text.split("\r\n|\r|\n", -1);
     for (int i = 0; i < lines.length; i++) {
       int first = i;
-      String start = WrittenText.stripped(lines[i]);
+      String start = TypedText.stripped(lines[i]);
       if (start.isEmpty() || TypedText.isComment(start) || start.charAt(0) == '!') {
         continue;
       }
@@ -75,12 +61,12 @@ final class PropertiesReader {
     return backslashes % 2 == 1;
   }
 
-  private static Optional<Entry> entry(String logicalLine, int line) throws MalformedLineException {
+  private static Optional<Entry> entry(String logicalLine, int line) throws IOException {
     Properties one = new Properties();
     try {
       one.load(new StringReader(logicalLine));
-    } catch (IOException | IllegalArgumentException e) {
-      throw new MalformedLineException(line, e.getMessage(), e);
+    } catch (IllegalArgumentException e) {
+      throw new IOException("line " + line + ": " + e.getMessage(), e);
     }
     // A lone backslash before nothing is an entry to nobody.
     return one.stringPropertyNames().stream()

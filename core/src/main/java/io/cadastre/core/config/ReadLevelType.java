@@ -24,9 +24,9 @@ public final class ReadLevelType implements ValueType<MetadataReadLevel> {
   @Override
   public MetadataReadLevel parse(String text) {
     String[] parts = text.toLowerCase(Locale.ROOT).split("=", 2);
-    String level = WrittenText.stripped(parts[0]);
+    String level = TypedText.stripped(parts[0]);
     if (parts.length == 2 && level.equals("bounded")) {
-      return new MetadataReadLevel(Kind.BOUNDED, BOUND.parse(WrittenText.stripped(parts[1])));
+      return new MetadataReadLevel(Kind.BOUNDED, BOUND.parse(TypedText.stripped(parts[1])));
     }
     if (parts.length == 2) {
       throw new IllegalArgumentException("only bounded takes a duration");

@@ -1,6 +1,9 @@
 package io.cadastre.core.config;
 
+import io.cadastre.core.error.IoErrors;
 import java.io.IOException;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 
 /**
  * The location of a secret, {@code env:NAME} or {@code file:PATH}, which is stored instead of the
@@ -12,6 +15,7 @@ public final class SecretReference {
 
   private static final String ENVIRONMENT = "env:";
   private static final String FILE = "file:";
+  private static final int MAX_FILE_BYTES = 64 << 10;
 
   private final String text;
 
@@ -49,7 +53,7 @@ public final class SecretReference {
    */
   public String read() throws IOException {
     if (isInFile()) {
-      return SecretFile.read(text.substring(FILE.length()));
+      return readFile(text.substring(FILE.length()));
     }
     String value = System.getenv(text.substring(ENVIRONMENT.length()));
     if (value == null) {
@@ -59,6 +63,21 @@ public final class SecretReference {
       throw new IOException("the variable is empty");
     }
     return value;
+  }
+
+  private static String readFile(String path) throws IOException {
+    String secret;
+    try {
+      secret = FileText.read(Path.of(path), MAX_FILE_BYTES).strip();
+    } catch (IOException e) {
+      throw new IOException("the file cannot be read: " + IoErrors.text(Path.of(path), e), e);
+    } catch (InvalidPathException e) {
+      throw new IOException("the file cannot be read: " + e.getMessage(), e);
+    }
+    if (secret.isEmpty()) {
+      throw new IOException("the file is empty: " + path);
+    }
+    return secret;
   }
 
   /** The reference as it was written. */

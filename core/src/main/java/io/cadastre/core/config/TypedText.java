@@ -7,7 +7,8 @@ import java.util.regex.Pattern;
 
 /**
  * The comments, quotes and separators of every file that people type: the configuration, the group
- * file and the gateway's key file. docs/reference/text-files.md states the rule.
+ * file and the gateway's key file. The section "Text files" of docs/reference/configuration.md
+ * states the rules.
  *
  * <p>A double quote opens anywhere. A single or typographic quote opens only at the start of a word
  * or value, so {@code o'brien} needs none. Nothing has a special meaning inside quotes.
@@ -25,30 +26,52 @@ public final class TypedText {
   private static final Pattern UNCLOSED_QUOTE =
       Pattern.compile("(?U)\"|(?<![^\\s,;=])['\u2018\u201c]");
 
-  /** The start of what is a comment in other formats, such as INI, Java or SQL. */
-  static final Pattern REMARK = Pattern.compile("(?U)\\s(?:;(?=\\s*+\\S)|//|/\\*|--)");
+  /** What is a comment or a separator in other formats, such as INI, Java or SQL. */
+  private static final Pattern AMBIGUOUS = Pattern.compile("(?U);|\\s(?://|/\\*|--)");
 
-  static final Pattern PUNCTUATION = Pattern.compile("[,;]");
-  static final Pattern BLANKS = Pattern.compile("(?U)\\s++");
+  /** Only a mount's excluded names, which are stored as typed, may still have the semicolon. */
+  private static final Pattern PUNCTUATION = Pattern.compile("[,;]");
+
+  private static final Pattern BLANKS = Pattern.compile("(?U)\\s++");
 
   /** The start of a comment at the end of a line. */
   public static final Pattern TRAILING_COMMENT = Pattern.compile("(?U)#(?<=[\\s\\p{Cf}]#)");
 
   // Both begin only at the first blank of a run, so that a long run takes linear time.
   private static final Pattern EQUALS = Pattern.compile("(?U)(?<!\\s)\\s*+=\\s*+");
-  private static final Pattern SEPARATOR = Pattern.compile("(?U)\\s*+[,;]\\s*+|\\s++");
+  private static final Pattern COMMA = Pattern.compile("(?U)(?<!\\s)\\s*+,\\s*+|,\\s*+");
   private static final Pattern PLAIN = Pattern.compile("(?U)[^\\s\\p{Cf};'\u2018\u201c]*(?<!,)");
 
   private TypedText() {}
 
+  /** Removes the blanks around a text, including no-break spaces and invisible characters. */
+  public static String stripped(String text) {
+    int start = 0;
+    int end = text.length();
+    while (start < end && isBlank(text.charAt(start))) {
+      start++;
+    }
+    while (end > start && isBlank(text.charAt(end - 1))) {
+      end--;
+    }
+    return text.substring(start, end);
+  }
+
+  static boolean isBlank(char c) {
+    return c <= ' '
+        || Character.isWhitespace(c)
+        || Character.isSpaceChar(c)
+        || Character.getType(c) == Character.FORMAT;
+  }
+
   /** Returns a line without its comment, and without the blanks around the rest. */
   public static String withoutComment(String line) {
-    return isComment(line) ? "" : WrittenText.stripped(before(line, TRAILING_COMMENT));
+    return isComment(line) ? "" : stripped(before(line, TRAILING_COMMENT));
   }
 
   /** Whether the whole line is a comment. */
   static boolean isComment(String line) {
-    String text = WrittenText.stripped(line);
+    String text = stripped(line);
     return text.startsWith("#") || text.startsWith(";");
   }
 
@@ -63,13 +86,26 @@ public final class TypedText {
     return pattern.matcher(masked(text)).find();
   }
 
-  /** Whether the text seems to end with a comment in the style of another format. */
-  public static boolean hasRemark(String text) {
-    return has(text, REMARK);
+  /** Whether a part of the text could be a comment, a separator or a part of a value. */
+  public static boolean isAmbiguous(String text) {
+    return has(text, AMBIGUOUS);
   }
 
-  public static boolean hasUnclosedQuote(String text) {
-    return hasQuotes(text) && has(text, UNCLOSED_QUOTE);
+  static void refuseAmbiguous(String text) {
+    require(
+        !isAmbiguous(text),
+        "a semicolon, //, /* or -- could be a comment, a separator or a part of a value; start a"
+            + " comment with #, separate entries with commas, or put the value in quotes");
+  }
+
+  /**
+   * Checks a text that has several values.
+   *
+   * @throws IllegalArgumentException if it is ambiguous, or a quote is not closed
+   */
+  public static void checkSplittable(String text) {
+    refuseAmbiguous(text);
+    require(!hasQuotes(text) || !has(text, UNCLOSED_QUOTE), "a quote is not closed");
   }
 
   /** Splits at each match outside quotes. The parts keep their quotes, and may be empty. */
@@ -94,26 +130,56 @@ public final class TypedText {
   }
 
   private static List<String> nonEmpty(List<String> parts) {
-    return parts.stream().map(WrittenText::stripped).filter(part -> !part.isEmpty()).toList();
+    return parts.stream().map(TypedText::stripped).filter(part -> !part.isEmpty()).toList();
   }
 
   /**
-   * Returns the entries of a list in which a stray word is invalid, such as addresses or {@code
-   * NAME=VALUE} pairs. A list of plain names needs {@link NameList} instead.
+   * Returns the entries of a list of values or {@code NAME=VALUE} pairs.
    *
-   * @throws IllegalArgumentException if an entry is empty
+   * @throws IllegalArgumentException if an entry is empty or ambiguous
    */
   static List<String> entries(String text) {
-    List<String> parts =
-        split(String.join("=", split(WrittenText.stripped(text), EQUALS)), SEPARATOR);
-    if (parts.size() > 1 && parts.get(parts.size() - 1).isEmpty()) {
-      parts.remove(parts.size() - 1);
+    checkSplittable(text);
+    List<String> parts = split(String.join("=", split(stripped(text), EQUALS)), COMMA);
+    if (parts.size() > 1 && parts.getLast().isEmpty()) {
+      parts.removeLast();
     }
-    List<String> entries = parts.stream().map(TypedText::unquoted).toList();
-    if (entries.contains("")) {
-      throw new IllegalArgumentException("an entry is empty");
-    }
+    List<String> entries = parts.stream().map(TypedText::oneWord).toList();
+    require(!entries.contains(""), "an entry is empty");
     return entries;
+  }
+
+  /**
+   * Returns the names of a list of users who get a right. Any word is a valid name, so a remark or
+   * half of a name would silently get that right.
+   *
+   * @throws IllegalArgumentException with the remedy; the message never quotes the list
+   */
+  public static List<String> names(String text) {
+    String whole = stripped(text);
+    // A comma is also part of an LDAP distinguished name, which has = too.
+    require(
+        !(isQuoted(whole) && whole.matches("[^=]*[,;][^=]*")),
+        "the quotes make one name of the whole list; quote each name by itself, or add a comma after the only name");
+    checkSplittable(text);
+    List<String> items = items(whole);
+    require(
+        items.stream().noneMatch(item -> item.startsWith("(")),
+        "text in parentheses could be a comment or a name; start a comment with #");
+    return items.stream().map(TypedText::oneWord).filter(name -> !name.isEmpty()).toList();
+  }
+
+  private static String oneWord(String entry) {
+    require(
+        !has(entry, BLANKS),
+        "words without a comma between them could be one entry or several; separate entries with commas, and quote one with spaces, as in \"Mary Ann\", joe");
+    return unquoted(entry);
+  }
+
+  private static void require(boolean condition, String problem) {
+    if (!condition) {
+      throw new IllegalArgumentException(problem);
+    }
   }
 
   /** Removes every pair of quotes. */

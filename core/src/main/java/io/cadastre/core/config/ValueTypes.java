@@ -232,7 +232,7 @@ final class ValueTypes {
 
   /** Users who get a right; may be none. */
   static ValueType<List<String>> userNames() {
-    return list(new SimpleType<>(NameList::parse, "user names, separated by commas", "list", ""));
+    return list(new SimpleType<>(TypedText::names, "user names, separated by commas", "list", ""));
   }
 
   static ValueType<List<ImpersonationRule>> impersonationRules() {

@@ -2,7 +2,6 @@ package io.cadastre.core.config;
 
 import io.cadastre.core.error.MetadataException;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -13,7 +12,7 @@ import java.util.regex.Pattern;
 final class WrittenText {
   private static final String OPENING_QUOTES = "'\"\u2018\u201c";
   private static final String CLOSING_QUOTES = "'\"\u2019\u201d";
-  private static final Pattern FINAL_SEMICOLON = Pattern.compile("(?U);(?:\\s|$)");
+  private static final Pattern NO_BREAK_SPACE = Pattern.compile("\u00a0(?<=\\p{L}.)\\p{L}");
   private static final Pattern VARIABLE = Pattern.compile("\\$(?:[A-Za-z_]\\w*|[{(])");
 
   /** More of a value than this helps nobody to recognise it. */
@@ -41,7 +40,7 @@ final class WrittenText {
           e.getMessage() == null || secret
               ? ""
               : " (" + visible(e.getMessage(), PROBLEM_CHARS) + ")";
-      String shown = secret && !text.isEmpty() ? "***" : visible(stripped(text));
+      String shown = secret && !text.isEmpty() ? "***" : visible(TypedText.stripped(text));
       throw MetadataException.invalid(
               name,
               "got '"
@@ -61,13 +60,15 @@ final class WrittenText {
    * @throws IllegalArgumentException saying what has no meaning here
    */
   static String value(String text, ValueType<?> type) {
-    String stripped = stripped(text);
+    String stripped = TypedText.stripped(text);
     boolean quoted = TypedText.isQuoted(stripped);
-    String inner = quoted ? stripped(TypedText.unquoted(stripped)) : stripped;
+    String inner = quoted ? TypedText.stripped(TypedText.unquoted(stripped)) : stripped;
     if (!quoted) {
       refuseComment(stripped);
-      if (!type.isList() || TypedText.hasUnclosedQuote(stripped)) {
+      TypedText.refuseAmbiguous(stripped);
+      if (!type.isList()) {
         refuseLoneQuote(stripped);
+        refuseNoBreakSpace(stripped);
       }
     }
     if (!quoted || "\"\u201c".indexOf(stripped.charAt(0)) >= 0) {
@@ -81,41 +82,6 @@ final class WrittenText {
     return inner;
   }
 
-  /** Says that a value is taken literally, if its end looks like a comment. */
-  static Optional<String> remark(String text, ValueType<?> type) {
-    String stripped = stripped(text);
-    if (type.isList()) {
-      return TypedText.hasRemark(stripped)
-          ? Optional.of(
-              "the whole value is read as a list, and none of it as a comment; separate entries with commas, and put a comment on its own line")
-          : Optional.empty();
-    }
-    return TypedText.hasRemark(stripped) || TypedText.has(stripped, FINAL_SEMICOLON)
-        ? Optional.of(
-            "the value seems to end with a comment or a separator, which would be part of it; put a comment on its own line, or the value in quotes")
-        : Optional.empty();
-  }
-
-  /** Without blanks around it: no-break spaces and characters without a width are blanks too. */
-  static String stripped(String text) {
-    int start = 0;
-    int end = text.length();
-    while (start < end && isBlank(text.charAt(start))) {
-      start++;
-    }
-    while (end > start && isBlank(text.charAt(end - 1))) {
-      end--;
-    }
-    return text.substring(start, end);
-  }
-
-  static boolean isBlank(char c) {
-    return c <= ' '
-        || Character.isWhitespace(c)
-        || Character.isSpaceChar(c)
-        || Character.getType(c) == Character.FORMAT;
-  }
-
   /** Cut to a length that can be read, with what cannot be seen as an escape. */
   static String visible(String text) {
     return visible(text, SHOWN_CHARS);
@@ -125,7 +91,7 @@ final class WrittenText {
     StringBuilder shown = new StringBuilder();
     for (int i = 0; i < text.length() && shown.length() < max; i++) {
       char c = text.charAt(i);
-      boolean seen = c == ' ' || !(isBlank(c) || Character.isISOControl(c));
+      boolean seen = c == ' ' || !(TypedText.isBlank(c) || Character.isISOControl(c));
       shown.append(seen ? String.valueOf(c) : String.format(Locale.ROOT, "\\u%04x", (int) c));
     }
     return text.length() > max ? shown + "..." : shown.toString();
@@ -146,6 +112,13 @@ final class WrittenText {
                 || CLOSING_QUOTES.indexOf(text.charAt(text.length() - 1)) >= 0);
     if (quoted) {
       throw new IllegalArgumentException("unbalanced quote; remove the quotes");
+    }
+  }
+
+  private static void refuseNoBreakSpace(String text) {
+    if (NO_BREAK_SPACE.matcher(text).find()) {
+      throw new IllegalArgumentException(
+          "a no-break space is between its words; type a space, or put the value in quotes");
     }
   }
 

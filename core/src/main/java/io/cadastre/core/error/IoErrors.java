@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 
 /** What went wrong with a file, in words. Stateless. */
 public final class IoErrors {
@@ -21,6 +22,12 @@ public final class IoErrors {
       return other.getFile() + ": the operation is not supported there";
     }
     return failure.getMessage() == null ? "I/O error" : failure.getMessage();
+  }
+
+  /** Always names the file. */
+  public static String text(Path file, IOException failure) {
+    String text = text(failure);
+    return text.startsWith(file.toString()) ? text : file + ": " + text;
   }
 
   /** The innermost cause in words: what wraps it was written for developers. */

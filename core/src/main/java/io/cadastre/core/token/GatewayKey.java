@@ -24,9 +24,8 @@ public record GatewayKey(
   /** The secret is split off first, because it may contain separators and single quotes. */
   private static final Pattern LINE = Pattern.compile("(?Us)\\s*+(\\S++)\\s++([^\\s#]\\S*+)(.*)");
 
-  private static final Pattern FINAL_SEPARATOR = Pattern.compile("[,;]++$");
   private static final Pattern SECOND_PREFIX =
-      Pattern.compile("/[,;]|[,;](?:s3[an]?://|r[ow]=|versions=|purge=)");
+      Pattern.compile("/,|,(?:s3[an]?://|r[ow]=|versions=|purge=|$)");
   private static final String FORM =
       "expected ACCESS_KEY SECRET user=NAME [groups=A,B], and ro=PREFIX, rw=PREFIX, versions=PREFIX or purge=PREFIX";
 
@@ -119,27 +118,25 @@ public record GatewayKey(
     Matcher parts = LINE.matcher(line);
     require(parts.matches(), FORM);
     String fields = TypedText.before(parts.group(3), TypedText.TRAILING_COMMENT);
-    require(!TypedText.hasRemark(fields), "a comment must start with #");
-    require(!TypedText.hasUnclosedQuote(fields), "a quote is not closed");
+    TypedText.checkSplittable(fields);
     List<String> words = TypedText.words(fields);
     require(!words.isEmpty(), FORM);
     String user = "";
     List<String> groups = new ArrayList<>();
     List<Grant> grants = new ArrayList<>();
     for (int i = 0; i < words.size(); i++) {
-      String word = TypedText.before(words.get(i), FINAL_SEPARATOR);
+      String word = words.get(i);
       String[] field = TypedText.unquoted(word).split("=", 2);
       switch (field.length == 2 ? field[0] : "") {
         case "user" -> {
           require(user.isEmpty(), "user is set twice");
-          require(TypedText.items(word).size() == 1, "a key has one user");
           user = field[1];
         }
         case "groups" -> groups.addAll(groupsOf(word));
         case "ro", "rw", "versions", "purge" -> {
           require(
               !TypedText.has(word, SECOND_PREFIX),
-              "write ro= or rw= before each prefix, or put a prefix with a comma or semicolon in quotes");
+              "write ro= or rw= before each prefix, or put a prefix with a comma in quotes");
           grants.add(Grant.parse(Level.valueOf(field[0].toUpperCase(Locale.ROOT)), field[1]));
         }
         default ->

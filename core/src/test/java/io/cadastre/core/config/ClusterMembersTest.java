@@ -24,8 +24,8 @@ class ClusterMembersTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"m1 = a:1:2:3 , m2=b:1:2:3", "m1=a:1:2:3;m2=b:1:2:3;", "m1=a:1:2:3 m2=b:1:2:3"})
-  void readsTheListHoweverItIsParted(String text) {
+      strings = {"m1 = a:1:2:3 , m2=b:1:2:3", "m1=a:1:2:3,m2=b:1:2:3,"})
+  void ignoresSpacesAndAFinalComma(String text) {
     assertThat(ClusterMembers.parse(text)).hasToString("m1=a:1:2:3,m2=b:1:2:3");
   }
 
@@ -39,7 +39,8 @@ class ClusterMembersTest {
         "a:1:2:3|'a:1:2:3' does not start with NAME=",
         "=a:1:2:3|does not start with NAME=",
         "m.1=a:1:2:3|'m.1' is not a name of 1 to 64 letters, digits, '-' and '_'",
-        "m 1=a:1:2:3|'m' does not start with NAME=",
+        "m1=a:1:2:3 m2=b:1:2:3|separate entries with commas",
+        "m1=a:1:2:3;m2=b:1:2:3|separate entries with commas",
         "m1=a|'m1=a' is not NAME=HOST:RAFT:RPC:HTTP",
         "m1=a:1:2|'m1=a:1:2' is not NAME=HOST:RAFT:RPC:HTTP",
         "m1=a:1:2:3:4|is not NAME=HOST:RAFT:RPC:HTTP",

@@ -67,12 +67,25 @@ final class ConfigReference {
       - **A bare number** is bytes in a size, and milliseconds in the sync interval, as in Alluxio. An implausible one, such as the interval
         `60`, causes a warning in the master's log and health, or on a command's standard error.
       - **Booleans**: `true` or `false`, `yes` or `no`, `on` or `off`, `1` or `0`.
-      - **Comments, quotes and lists** follow the [rules for all text files](text-files.md). The superuser, the supergroup and the operators
-        are one name each: a list there is an error.
+      - **The superuser, the supergroup and the operators** are one name each: a list there is an error.
       - **Text and paths**: surrounding whitespace and quotes are removed. Write a backslash twice. `~`, variables such as `$HOME`, and
         URIs in place of paths are refused. If the whole value is in single quotes, `$` is literal.
       - **Placeholders in paths**, such as `%HOME%`, `~alice` or `{{ dir }}`, are not expanded and cause a warning. Commands refuse to
         create a directory with such a name, but use one that exists.
+
+      ### Text files
+
+      These rules apply to the configuration, the [group file](../operating/users.md#a-group-file) and the gateway's
+      [key file](../clients/gateway.md#keys-and-permissions). An error names the file, the line and the cause.
+
+      - **Encoding**: UTF-8, or UTF-16 with a byte order mark. This also applies to a file with a token or a secret, from which only
+        surrounding whitespace is removed.
+      - **Comments**: a comment line starts with `#` or `;`. A space and `#` start a comment at the end of a line, but in the configuration
+        such a comment is an error, because a value may contain spaces.
+      - **Lists**: commas separate the entries. An entry with a space needs quotes: `alice, "Anna Schmidt", o'brien`. The configuration first
+        removes quotes around a whole value, so a list with only such an entry needs a final comma.
+      - **Quotes**: `"..."`, `'...'` and their typographic forms keep any text in one value. Inside a word, `#` and apostrophes are literal.
+      - **Ambiguous text** outside quotes is an error: a semicolon, or a space before `//`, `/*` or `--`.
       """;
 
   /** The names of the keys that size a pool, cache, buffer, batch or queue. */

@@ -191,30 +191,30 @@ class ConfigurationLoaderTest {
   }
 
   /**
-   * Covers a path that does not exist and seems to end with a comment, such as {@code /srv/x ;
-   * disk}. The error says to put the comment on its own line, or the value in quotes.
+   * Covers a value that seems to end with a comment of another format, such as {@code /srv/x ;
+   * disk}. The error says to start a comment with {@code #}, or to put the value in quotes.
    */
   @Test
   @Tag("bad-input:config.remark")
-  void aPathThatSeemsToEndWithACommentMustExistOrBeQuoted(@TempDir Path disk) throws IOException {
+  void aValueThatSeemsToEndWithACommentMustBeQuoted() throws IOException {
     refusedFor(
-        "put a comment on its own line, or the value in quotes",
+        "start a comment with #, separate entries with commas, or put the value in quotes",
         "cadastre.master.storage.dir=/srv/store ; the fast disk",
         "cadastre.master.storage.dir=/srv/store; fast",
         "cadastre.master.storage.dir=/srv/store;",
-        "cadastre.security.groups.file=/etc/groups // from LDAP");
+        "cadastre.security.groups.file=/etc/groups // from LDAP",
+        "cadastre.security.operators=ops -- on call",
+        "cadastre.security.impersonation.rules=hive=alice ;hive=*");
 
-    Path formatted = Files.createDirectory(disk.resolve("store ; fast"));
-    Configuration upgraded = master("; a comment\ncadastre.master.storage.dir=" + formatted);
-    assertThat(upgraded.get(ConfigKeys.MASTER_STORAGE_DIR)).isEqualTo(formatted);
-    assertThat(upgraded.warnings(ConfigScope.MASTER))
-        .singleElement()
-        .asString()
-        .contains("comment", file + ":2");
-    for (String literal : List.of("\"/srv/a ; b\"", "/srv/a;b#c")) {
-      assertThat(master("cadastre.master.storage.dir=" + literal).warnings(ConfigScope.MASTER))
-          .isEmpty();
-    }
+    assertThat(
+            master("; a comment\ncadastre.master.storage.dir=\"/srv/a ; b\"")
+                .get(ConfigKeys.MASTER_STORAGE_DIR))
+        .isEqualTo(Path.of("/srv/a ; b"));
+  }
+
+  @Test
+  void aNameFromAWebPageIsNotAnotherName() {
+    refusedFor("a no-break space", "cadastre.security.operators=Domain\u00a0Admins");
   }
 
   @Test
@@ -224,6 +224,8 @@ class ConfigurationLoaderTest {
             "impersonators=trino ; hive was removed",
             "impersonators=trino, Anna Schmidt",
             "impersonators=trino // hive",
+            "impersonators=trino; hive",
+            "impersonation.rules=hive=alice hive=*",
             "operators=ops, sre",
             "superuser=alice,bob",
             "supergroup=a;b")) {
@@ -238,7 +240,7 @@ class ConfigurationLoaderTest {
         master(
             """
             cadastre.security.impersonators="Anna Schmidt", 'a #1'
-            cadastre.security.impersonation.rules=hive="Mary Ann"; trino = 'a, b'
+            cadastre.security.impersonation.rules=hive="Mary Ann", trino = 'a, b'
             """);
 
     assertThat(configuration.get(ConfigKeys.SECURITY_IMPERSONATORS))
@@ -383,8 +385,9 @@ class ConfigurationLoaderTest {
                 .replace("FILE", file.toString()));
     assertThatThrownBy(() -> ConfigurationLoader.load(ConfigScope.MASTER, dir, Map.of()))
         .hasMessageContaining("is a directory");
-    refused("a=\\uzzzz", start + "cannot be read: Malformed \\uxxxx encoding.; FILE:1");
-    refused("#".repeat((1 << 20) + 1), start + "is larger than 1048576 bytes");
+    refused("a=\\uzzzz", start + "cannot be read: line 1: Malformed \\uxxxx encoding.");
+    refused(
+        "#".repeat((1 << 20) + 1), start + "cannot be read: the file is larger than 1048576 bytes");
   }
 
   @Test

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cadastre.core.testing.SeededTest;
 import java.io.StringReader;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class PropertiesReaderTest {
   private static List<PropertiesReader.Entry> read(String text) throws Exception {
-    return PropertiesReader.read(text.getBytes(StandardCharsets.UTF_8));
+    return PropertiesReader.read(text);
   }
 
   @Test
@@ -30,29 +28,6 @@ class PropertiesReaderTest {
   }
 
   @Test
-  void readsUtf8AndNothingElse() throws Exception {
-    assertThat(read("\uFEFFa=\u00e9"))
-        .containsExactly(new PropertiesReader.Entry("a", "\u00e9", 1));
-    assertThatThrownBy(
-            () -> PropertiesReader.read("b=1\na=\u00e9".getBytes(StandardCharsets.ISO_8859_1)))
-        .isInstanceOfSatisfying(
-            PropertiesReader.MalformedLineException.class, e -> assertThat(e.line()).isEqualTo(2))
-        .hasMessage("a byte that is not UTF-8; save the file as UTF-8");
-  }
-
-  @Test
-  void readsUtf16AsWindowsSavesIt() throws Exception {
-    for (Charset charset : List.of(StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
-      for (String mark : List.of("\uFEFF", "")) {
-        assertThat(PropertiesReader.read((mark + "a=\u00e9\r\nb=2").getBytes(charset)))
-            .containsExactly(
-                new PropertiesReader.Entry("a", "\u00e9", 1),
-                new PropertiesReader.Entry("b", "2", 2));
-      }
-    }
-  }
-
-  @Test
   void aBackslashThatTheFormatSwallowsIsKeptInMind() throws Exception {
     assertThat(read("a=CORP\\admins\nb=C\\\\x\nc=\\\\\\x\nd=\\u0041\\t\\:"))
         .extracting(PropertiesReader.Entry::swallowed)
@@ -61,9 +36,7 @@ class PropertiesReaderTest {
 
   @Test
   void aBrokenEscapeIsReportedWithItsLine() {
-    assertThatThrownBy(() -> read("a=1\nb=\\u12"))
-        .isInstanceOfSatisfying(
-            PropertiesReader.MalformedLineException.class, e -> assertThat(e.line()).isEqualTo(2));
+    assertThatThrownBy(() -> read("a=1\nb=\\u12")).hasMessageStartingWith("line 2: ");
   }
 
   @SeededTest

@@ -241,13 +241,11 @@ class ValueTypesTest {
   @ValueSource(
       strings = {
         "a:1,b:2,",
-        "a:1;b:2",
-        "a:1 b:2",
         "a:1\u00a0, b:2",
         "http://a:1,HTTP://b:2/",
         "\"a:1\",\"b:2\"",
       })
-  void listsOfAddressesHoweverTheyAreParted(String text) {
+  void listsOfAddresses(String text) {
     assertThat(ValueTypes.hostPorts().parse(text))
         .containsExactly(new HostPort("a", 1), new HostPort("b", 2));
   }
@@ -287,6 +285,8 @@ class ValueTypesTest {
         ",",
         "a:1,a:1",
         "a b:1",
+        "a:1 b:2",
+        "a:1;b:2",
         "grpc://a:1",
         "[::1]",
         "[::1]2",

@@ -2,7 +2,6 @@ package io.cadastre.server.call;
 
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.FileText;
-import io.cadastre.core.config.NameList;
 import io.cadastre.core.config.TypedText;
 import io.cadastre.core.error.IoErrors;
 import io.cadastre.core.error.MetadataException;
@@ -58,7 +57,8 @@ final class GroupFile {
         throw new IOException(ambiguity().get());
       }
     } catch (IOException e) {
-      throw MetadataException.invalid(ConfigKeys.SECURITY_GROUPS_FILE.name(), describe(e));
+      throw MetadataException.invalid(
+          ConfigKeys.SECURITY_GROUPS_FILE.name(), IoErrors.text(file, e));
     }
   }
 
@@ -106,17 +106,12 @@ final class GroupFile {
       }
       previous = text;
     } catch (IOException e) {
-      Optional<String> reason = Optional.of(describe(e));
+      Optional<String> reason = Optional.of(IoErrors.text(file, e));
       if (!reason.equals(rejection)) {
         LOG.warn("Keeping the previous groups: {}", reason.get());
       }
       rejection = reason;
     }
-  }
-
-  private String describe(IOException failure) {
-    String text = IoErrors.text(failure);
-    return text.startsWith(file.toString()) ? text : file + ": " + text;
   }
 
   /** No message quotes a line, because /health shows it without authentication. */
@@ -141,7 +136,7 @@ final class GroupFile {
                 + "expected no wildcard, continued line or unclosed quote; put a name with * or \\ in double quotes");
       }
       try {
-        for (String user : NameList.parse(sides.get(1))) {
+        for (String user : TypedText.names(sides.get(1))) {
           byUser.computeIfAbsent(user, unused -> new ArrayList<>()).add(group);
         }
       } catch (IllegalArgumentException e) {

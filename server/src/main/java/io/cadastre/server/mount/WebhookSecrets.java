@@ -53,24 +53,27 @@ public final class WebhookSecrets {
 
   static WebhookSecrets parse(String option, String text) {
     List<String> secrets = new ArrayList<>();
-    boolean invalid = false;
-    for (String line : text.lines().toList()) {
+    int invalidLine = 0;
+    List<String> lines = text.lines().toList();
+    for (int i = 0; i < lines.size(); i++) {
       List<String> words =
-          TypedText.words(TypedText.withoutComment(line)).stream()
+          TypedText.words(TypedText.withoutComment(lines.get(i))).stream()
               .map(TypedText::unquoted)
               .toList();
       if (words.stream().allMatch(SECRET.asMatchPredicate())) {
         secrets.addAll(words);
-      } else {
-        invalid = true;
+      } else if (invalidLine == 0) {
+        invalidLine = i + 1;
       }
     }
     secrets.forEach(ResolvedSecrets::remember);
     return new WebhookSecrets(
         secrets,
-        invalid || secrets.isEmpty()
+        invalidLine > 0 || secrets.isEmpty()
             ? Optional.of(
-                invalid(option, secrets.isEmpty() ? "no line is valid" : "a line is invalid"))
+                invalid(
+                    option,
+                    secrets.isEmpty() ? "no line is valid" : "line " + invalidLine + " is invalid"))
             : Optional.empty());
   }
 

@@ -235,7 +235,7 @@ class BadConfigurationTest {
         file,
         ("cadastre.master.name=m1\ncadastre.master.storage.dir=" + storage + "\u00e9\n")
             .getBytes(StandardCharsets.ISO_8859_1));
-    refuses(List.of(), "cannot be read", "not UTF-8", ":2");
+    refuses(List.of(), "cannot be read", "line 2 is not UTF-8");
   }
 
   /**

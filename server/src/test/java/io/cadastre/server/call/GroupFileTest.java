@@ -27,7 +27,7 @@ class GroupFileTest {
   void readsTheFileAsEditorsSaveIt(String charset) throws IOException {
     String text =
         "\uFEFF# Teams\r\n\r\n  domain users=alice, bob,\r\nempty =\r\n"
-            + "etl = system:serviceaccount:etl:spark; alice # not carol\r\netl = alice";
+            + "etl = system:serviceaccount:etl:spark, alice # not carol\r\netl = alice";
     GroupFile file =
         new GroupFile(
             Files.writeString(directory.resolve("groups"), text, Charset.forName(charset)));
@@ -67,7 +67,6 @@ class GroupFileTest {
       textBlock =
           """
           alice, bob,                    | alice/bob
-          alice; bob;                    | alice/bob
           alice # and bob                | alice
           o'brien, a#1                   | o'brien/a#1
           "Anna Schmidt", 'bob'          | Anna Schmidt/bob
@@ -95,11 +94,11 @@ class GroupFileTest {
       textBlock =
           """
           "alice, bob"                   | the whole list
-          alice bob                      | one name or several
-          alice, Anna Schmidt, bob       | one name or several
-          alice; has left, bob           | one name or several
-          alice - bob has left           | one name or several
-          alice (not bob, Anna)          | one name or several
+          alice bob                      | one entry or several
+          alice, Anna Schmidt, bob       | one entry or several
+          alice; bob                     | comment
+          alice - bob has left           | one entry or several
+          alice (not bob, Anna)          | one entry or several
           alice, (bob)                   | comment
           alice ; bob                    | comment
           alice ;bob                     | comment

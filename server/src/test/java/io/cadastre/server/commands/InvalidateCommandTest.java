@@ -10,6 +10,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class InvalidateCommandTest extends CommandsAgainstMaster {
   @BeforeAll
@@ -44,7 +45,11 @@ class InvalidateCommandTest extends CommandsAgainstMaster {
     Said said = shell.runWithInput(input, "fs", "invalidate", "--json");
     assertThat(said.exit()).isNotZero();
     assertThat(said.out() + said.err())
-        .contains("b/relative", "/outside is not on a mount", "\"invalidated\":1502");
+        .contains(
+            "Line 3 of the input",
+            "b/relative",
+            "/outside is not on a mount",
+            "\"invalidated\":1502");
     assertThat(below("/w/b")).containsExactly("/w/b/first", "/w/b/last ");
   }
 
@@ -52,32 +57,37 @@ class InvalidateCommandTest extends CommandsAgainstMaster {
   @CsvSource(
       delimiter = '|',
       ignoreLeadingAndTrailingWhitespace = false,
-      value = {
-        "cr|'\r'|false",
-        "space|' \n'|false",
-        "comma|',\r\n'|false",
-        "tab|'\t12\n'|true",
-        "csv|',12,new\n'|true",
-        "number|' 12\n'|true",
-        "echo|' '|true"
-      })
-  void aStraySeparatorLeavesNoFileStale(String directory, String end, boolean warns)
-      throws IOException {
+      value = {"cr|'\r'", "space|' \n'"})
+  void aLineEndLeavesNoFileStale(String directory, String end) throws IOException {
     writeUnseen(directory, "1.csv", "my notes");
     List<String> paths = List.of("/w/" + directory + "/1.csv", "/w/" + directory + "/my notes");
 
-    Said said = shell.runWithInput(String.join(end, paths) + end, "fs", "invalidate").succeeds();
+    shell.runWithInput(String.join(end, paths) + end, "fs", "invalidate").succeeds();
 
     assertThat(below("/w/" + directory)).isEqualTo(paths);
-    assertThat(said.err().lines().filter(line -> line.contains("several columns")))
-        .hasSize(warns ? 1 : 0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {",", "\t12", ",12,new", " 12", " /w/b", " new"})
+  void aLineThatMayHaveColumnsIsAnError(String rest) {
+    shell
+        .runWithInput("/w/e/0.csv\r\n/w/e/1.csv" + rest + "\r\n", "fs", "invalidate", "--json")
+        .refuses(2, "Line 2 of the input", "several columns", "-0");
   }
 
   @Test
-  void anArgumentMayHoldTheLinesOfAFile() throws IOException {
-    writeUnseen("c", "1", "2", "3");
-    fs("invalidate", "/w/c/1\r", "/w/c/2\n/w/c/3");
-    assertThat(below("/w/c")).hasSize(3);
+  void aNameThatLooksLikeColumnsDoesNotStayStale() throws IOException {
+    writeUnseen("f", "a, b");
+    assertThat(shell.runWithInput("/w/f/a, b\n", "fs", "invalidate").exit()).isEqualTo(2);
+    assertThat(below("/w/f")).containsExactly("/w/f/a, b");
+  }
+
+  @Test
+  void anArgumentMayEndWithALineEndButNotHoldSeveralLines() throws IOException {
+    writeUnseen("c", "1");
+    fs("invalidate", "/w/c/1\r");
+    assertThat(below("/w/c")).hasSize(1);
+    shell.run("fs", "invalidate", "/w/c/2\n/w/c/3").refuses(2, "several columns");
   }
 
   @Test

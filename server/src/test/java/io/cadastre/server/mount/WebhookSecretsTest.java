@@ -35,7 +35,7 @@ class WebhookSecretsTest {
   void anInvalidLineHasNoSecretAndIsReportedWithoutItsText(String text) {
     assertThat(parse(text).values()).containsExactly(NEW);
     assertThat(parse(text).problem().orElseThrow())
-        .hasMessageContaining("a line is invalid")
+        .hasMessageContaining("line " + (text.startsWith("NEW") ? 2 : 1) + " is invalid")
         .message()
         .doesNotContain(OLD, "hunter2");
   }

@@ -260,7 +260,7 @@ class WebhookTest {
     }
     assertThat(post("/events/m", NEXT, event).statusCode()).isEqualTo(200);
     assertThat(master.http("/health"))
-        .contains("STORE_EVENTS_INCOMPLETE", "/m: ", "a line is invalid")
+        .contains("STORE_EVENTS_INCOMPLETE", "/m: ", "line 3 is invalid")
         .doesNotContain("hunter2");
 
     Files.writeString(secrets, "# replaced in March\n" + NEXT + "\n");

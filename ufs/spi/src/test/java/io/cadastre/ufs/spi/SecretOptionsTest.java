@@ -37,8 +37,13 @@ class SecretOptionsTest {
     assertThat(resolved(written.getBytes(StandardCharsets.UTF_8))).isEqualTo("hush");
   }
 
+  @Test
+  void aSecretMayBeUtf16AsWindowsSavesIt() throws IOException {
+    assertThat(resolved("\ufeffhush\r\n".getBytes(StandardCharsets.UTF_16LE))).isEqualTo("hush");
+  }
+
   @ParameterizedTest
-  @CsvSource({"UTF-16,hush", "UTF-16LE,hush", "UTF-16BE,hush", "ISO-8859-1,h\u00fcsh"})
+  @CsvSource({"UTF-16LE,hush", "UTF-16BE,hush", "ISO-8859-1,h\u00fcsh"})
   void aFileInAnotherEncodingIsNamed(String encoding, String text) {
     assertRefused(text.getBytes(Charset.forName(encoding)), "is not UTF-8");
   }
@@ -51,7 +56,7 @@ class SecretOptionsTest {
 
   @Test
   void aFileThatIsNoSecretAtAllIsNotReadWhole() {
-    assertRefused(new byte[1 << 20], "exceeds the maximum size of a secret");
+    assertRefused(new byte[1 << 20], "is larger than 65536 bytes");
   }
 
   @ParameterizedTest

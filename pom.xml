@@ -68,6 +68,9 @@
     <hadoop.assertj.version>3.12.2</hadoop.assertj.version>
     <commons-cli.version>1.11.0</commons-cli.version>
     <commons-io.version>2.22.0</commons-io.version>
+    <commons-text.version>1.15.0</commons-text.version>
+    <commons-lang.version>3.22.0</commons-lang.version>
+    <guava.version>33.8.0-jre</guava.version>
     <clojure.version>1.12.8</clojure.version>
     <test.check.version>1.1.3</test.check.version>
     <!-- Take only a version whose sqs module is published too. -->
@@ -152,6 +155,9 @@
       <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><version>${metrics.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId><version>${commons-io.version}</version></dependency>
+      <dependency><groupId>org.apache.commons</groupId><artifactId>commons-text</artifactId><version>${commons-text.version}</version></dependency>
+      <dependency><groupId>org.apache.commons</groupId><artifactId>commons-lang3</artifactId><version>${commons-lang.version}</version></dependency>
+      <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-common</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-proto</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-client</artifactId><version>${ratis.version}</version></dependency>

@@ -63,7 +63,6 @@
     </dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>apache-client</artifactId><scope>test</scope></dependency>
     <!-- s3a and Hadoop's tests expect these from hadoop-common. -->
-    <dependency><groupId>org.apache.commons</groupId><artifactId>commons-lang3</artifactId><version>3.22.0</version><scope>test</scope></dependency>
     <dependency><groupId>org.apache.hadoop.thirdparty</groupId><artifactId>hadoop-shaded-guava</artifactId><version>1.5.0</version><scope>test</scope></dependency>
     <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-util</artifactId><version>9.4.58.v20250814</version><scope>test</scope></dependency>
   </dependencies>

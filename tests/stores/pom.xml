@@ -71,7 +71,6 @@
       </exclusions>
     </dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>apache-client</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.apache.commons</groupId><artifactId>commons-lang3</artifactId><version>3.18.0</version><scope>test</scope></dependency>
     <!-- For the simulation's agent. -->
     <dependency><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.elasticmq</groupId><artifactId>elasticmq-rest-sqs_2.13</artifactId><scope>test</scope></dependency>

@@ -1,29 +1,27 @@
 package io.cadastre.gateway;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.netty.handler.codec.http.QueryStringDecoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.Map;
 
 /** Decodes the percent-encoded path and query of a request. */
 final class UriText {
   private UriText() {}
 
-  /** Decodes text from a request's head, in which each character is one byte. */
+  /**
+   * Decodes text from a request's head, in which each character is one byte. Netty only removes the
+   * escapes: it would replace invalid UTF-8, so that different keys became one.
+   */
   static String decodePath(String text) {
-    ByteBuffer bytes = ByteBuffer.allocate(text.length());
     try {
-      int i = 0;
-      while (i < text.length()) {
-        boolean escape = text.charAt(i) == '%';
-        bytes.put((byte) (escape ? HexFormat.fromHexDigits(text, i + 1, i + 3) : text.charAt(i)));
-        i += escape ? 3 : 1;
-      }
-      return UTF_8.newDecoder().decode(bytes.flip()).toString();
-    } catch (CharacterCodingException | IllegalArgumentException | IndexOutOfBoundsException e) {
+      String bytes = QueryStringDecoder.decodeComponent(text.replace("+", "%2B"), ISO_8859_1);
+      return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes.getBytes(ISO_8859_1))).toString();
+    } catch (CharacterCodingException | IllegalArgumentException e) {
       throw new S3Error(400, "InvalidURI", "The URI is not percent-encoded UTF-8");
     }
   }

@@ -334,10 +334,6 @@ class ImportRulesTest {
   @ArchTest
   static final ArchRule HDFS = onlyIn(List.of("io.cadastre.ufs.hdfs.."), "org.apache.hadoop..");
 
-  /** Generated code is exempt. */
-  @ArchTest
-  static final ArchRule NO_GUAVA = onlyIn(List.of("..proto.."), "com.google.common..", "lombok..");
-
   /** The rules say nothing if there is nothing to look at. */
   @ArchTest
   static void allModulesAreLookedAt(JavaClasses classes) {

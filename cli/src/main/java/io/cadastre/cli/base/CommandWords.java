@@ -1,6 +1,6 @@
 package io.cadastre.cli.base;
 
-import java.util.ArrayList;
+import io.cadastre.core.config.NearestName;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -27,9 +27,6 @@ public final class CommandWords {
           "--host", List.of("--masters"),
           "--endpoints", List.of("--masters"),
           "--config", List.of("--conf"));
-
-  /** Letters that may be wrong: more make another word. */
-  private static final int MAX_WRONG = 2;
 
   private CommandWords() {}
 
@@ -89,11 +86,10 @@ public final class CommandWords {
     Set<String> names = command.getCommandSpec().optionsMap().keySet();
     List<String> meant =
         OPTION_MEANINGS.getOrDefault(name, List.of()).stream().filter(names::contains).toList();
-    boolean several = name.length() > 2;
     return "Unknown option: '"
         + name
         + "'"
-        + question(!meant.isEmpty() ? meant : several ? alike(name, names) : List.of());
+        + question(meant.isEmpty() ? alike(name, names) : meant);
   }
 
   private static String question(Collection<String> meant) {
@@ -128,37 +124,8 @@ public final class CommandWords {
         });
   }
 
+  /** A word of two characters is near every other such word. */
   private static List<String> alike(String word, Collection<String> names) {
-    List<String> alike = new ArrayList<>();
-    int least = Math.min(MAX_WRONG, word.length() / 2);
-    for (String name : names) {
-      int wrong = wrongLetters(word, name);
-      if (wrong < least) {
-        alike.clear();
-        least = wrong;
-      }
-      if (wrong == least) {
-        alike.add(name);
-      }
-    }
-    return alike;
-  }
-
-  /** Letters to add, to leave out or to exchange until both are the same. */
-  private static int wrongLetters(String left, String right) {
-    int[] row = new int[right.length() + 1];
-    for (int j = 0; j <= right.length(); j++) {
-      row[j] = j;
-    }
-    for (int i = 1; i <= left.length(); i++) {
-      int diagonal = row[0];
-      row[0] = i;
-      for (int j = 1; j <= right.length(); j++) {
-        int exchanged = diagonal + (left.charAt(i - 1) == right.charAt(j - 1) ? 0 : 1);
-        diagonal = row[j];
-        row[j] = Math.min(exchanged, Math.min(row[j], row[j - 1]) + 1);
-      }
-    }
-    return row[right.length()];
+    return word.length() > 2 ? NearestName.of(word, names).stream().toList() : List.of();
   }
 }

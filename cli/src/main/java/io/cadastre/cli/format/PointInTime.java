@@ -3,8 +3,6 @@ package io.cadastre.cli.format;
 import io.cadastre.core.config.DurationType;
 import io.cadastre.core.error.MetadataException;
 import java.math.BigDecimal;
-import java.time.DateTimeException;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -13,8 +11,16 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.DateTimeParseException;
+import java.time.format.ResolverStyle;
+import java.time.temporal.ChronoField;
+import java.time.temporal.TemporalAccessor;
+import java.time.temporal.TemporalQueries;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -30,20 +36,43 @@ final class PointInTime {
   /** Unix time in seconds has at most 10 digits until the year 2286; in milliseconds it has 13. */
   private static final int MAX_UNIX_TIME_DIGITS = 10;
 
-  /** ISO 8601 without separators, as in the id of a backup. */
-  private static final Pattern COMPACT =
-      Pattern.compile("(?i)^(\\d{4})(\\d\\d)(\\d\\d)T(\\d\\d)(\\d\\d)(\\d\\d)");
+  private static final int MAX_YEAR = 9999;
 
-  private static final Pattern DAY_AND_REST =
-      Pattern.compile("(?i)(?:(\\d{4})([-/])(\\d\\d?)\\2(\\d\\d?)|(today|yesterday))(?:[T ](.+))?");
-  private static final Pattern TIME_AND_ZONE =
-      Pattern.compile(
-          "(?i)(?<hour>\\d\\d?):(?<minute>\\d\\d)(?::(?<second>\\d\\d)(?:[.,](?<fraction>\\d+))?)?"
-              + "(?: ?(?<half>[AP]M)\\b)? ?(?<zone>[-+A-Z].*)?");
+  private static final List<ChronoField> DATE_FIELDS =
+      List.of(ChronoField.YEAR, ChronoField.DAY_OF_MONTH, ChronoField.DAY_OF_WEEK);
 
-  /** Go and Java print the name of the zone after its offset. */
-  private static final Pattern OFFSET =
-      Pattern.compile("([-+]\\d\\d?(?::?\\d\\d)?|Z)(?: [A-Z]+|\\[[^]]+])?");
+  /** Needs a time: "yesterday" alone is midnight to some programs and 24 hours ago to others. */
+  private static final Pattern NAMED_DAY = Pattern.compile("(?i)(today|yesterday) ");
+
+  /** java.time would choose a country for an abbreviation such as CST, so it is not given one. */
+  private static final Pattern ABBREVIATION =
+      Pattern.compile("(.*:.*) (?!UTC|GMT)([A-Z]{3,5})((?: \\d{4})?)");
+
+  /** In the TZ variable, UTC+1 is the offset -01:00. */
+  private static final Pattern UTC_WITH_OFFSET = Pattern.compile("(?i)(?<!/)(?:UTC?|GMT)[-+]");
+
+  private static final DateTimeFormatter YEAR =
+      new DateTimeFormatterBuilder()
+          .appendLiteral(' ')
+          .appendValue(ChronoField.YEAR, 4)
+          .toFormatter();
+
+  /** ISO 8601, and the output of date, git and systemd, which differ in the place of the year. */
+  private static final DateTimeFormatter FORMAT =
+      new DateTimeFormatterBuilder()
+          .parseCaseInsensitive()
+          .appendPattern("[EEE[,] ][uuuu-M-d][uuuu/M/d][uuuuMMdd'T'HHmmss][MMM d][d MMM]")
+          .appendOptional(YEAR)
+          .appendPattern("['T'][ ]")
+          // First, because America begins with AM.
+          .appendOptional(time("H", " VV"))
+          .appendOptional(time("h", "[ ]a"))
+          .appendOptional(time("H", ""))
+          .appendOptional(YEAR)
+          .appendPattern("[ ][XXX][X][VV]")
+          .appendOptional(YEAR)
+          .toFormatter(Locale.US)
+          .withResolverStyle(ResolverStyle.STRICT);
 
   private static final DateTimeFormatter ZONE_NAME = DateTimeFormatter.ofPattern("z", Locale.US);
 
@@ -59,18 +88,22 @@ final class PointInTime {
     this.localZone = localZone;
   }
 
+  private static DateTimeFormatter time(String hour, String suffix) {
+    return new DateTimeFormatterBuilder()
+        .appendPattern(hour + ":mm[:ss[")
+        .appendFraction(ChronoField.NANO_OF_SECOND, 1, 9, true)
+        .appendPattern("]]" + suffix)
+        .toFormatter();
+  }
+
   /**
    * @param field the option, for the message
    * @param localZone applies to a time without an offset
    * @throws MetadataException INVALID_ARGUMENT
    */
   static Instant parse(String text, String field, Instant now, ZoneId localZone) {
-    PointInTime parser = new PointInTime(text, field, now, localZone);
-    try {
-      return parser.parse(text.replaceAll("(?U)\\s+", " ").strip());
-    } catch (DateTimeException e) {
-      throw parser.refused(e.getMessage());
-    }
+    return new PointInTime(text, field, now, localZone)
+        .parse(text.replaceAll("(?U)\\s+", " ").strip());
   }
 
   private Instant parse(String text) {
@@ -81,114 +114,81 @@ final class PointInTime {
       }
       return Instant.ofEpochMilli(new BigDecimal(text.substring(1)).movePointRight(3).longValue());
     }
-    String numeric =
-        EnglishDates.toNumeric(COMPACT.matcher(text).replaceFirst("$1-$2-$3T$4:$5:$6"));
-    Matcher day = DAY_AND_REST.matcher(numeric);
-    if (day.matches()) {
-      return onDay(day);
-    }
-    Matcher time = TIME_AND_ZONE.matcher(text);
-    return time.matches() ? mostRecent(time) : now.minus(ago(text));
+    return ago(text).orElseGet(() -> dated(text));
   }
 
-  private Duration ago(String text) {
+  private Optional<Instant> ago(String text) {
     String amount = text.replaceFirst("(?i) ago$", "").replaceFirst("^-", "");
     if (NUMBER.matcher(amount).matches()) {
       throw refused("a number needs a unit; for seconds since 1970 write @SECONDS");
     }
     try {
-      return DurationType.read(amount, field);
-    } catch (MetadataException e) {
-      throw malformed();
+      return Optional.of(now.minus(DurationType.read(amount, field)));
+    } catch (MetadataException notADuration) {
+      return Optional.empty();
     }
   }
 
-  private Instant onDay(Matcher day) {
-    String word = day.group(5);
-    if (day.group(6) == null) {
-      // "yesterday" alone is midnight to some programs and 24 hours ago to others.
-      if (word != null) {
+  private Instant dated(String text) {
+    Matcher day = NAMED_DAY.matcher(text);
+    String rest = day.lookingAt() ? text.substring(day.end()) : text;
+    Matcher abbreviation = ABBREVIATION.matcher(rest);
+    boolean abbreviated = abbreviation.matches();
+    TemporalAccessor fields =
+        fields(abbreviated ? abbreviation.group(1) + abbreviation.group(3) : rest);
+
+    LocalTime time = fields.query(TemporalQueries.localTime());
+    LocalDate date = fields.query(TemporalQueries.localDate());
+    boolean isOnlyTime = DATE_FIELDS.stream().noneMatch(fields::isSupported);
+    ZoneId zone = Objects.requireNonNullElse(fields.query(TemporalQueries.zone()), localZone);
+    if (time != null && isOnlyTime) {
+      date = recentDay(rest.equals(text) ? "" : day.group(1), time, zone);
+    } else if (date == null
+        || !rest.equals(text)
+        || date.getYear() < 0
+        || date.getYear() > MAX_YEAR) {
+      throw malformed();
+    } else if (time == null) {
+      // The end of 2026-12-17-10 is an hour, and not an offset.
+      if (fields.query(TemporalQueries.zone()) != null) {
         throw malformed();
       }
-      return date(day).atStartOfDay(localZone).toInstant();
+      return date.atStartOfDay(localZone).toInstant();
     }
-    Matcher time = TIME_AND_ZONE.matcher(day.group(6));
-    if (!time.matches()) {
+    boolean isNamed = abbreviated && fields.query(TemporalQueries.offset()) == null;
+    return instant(date.atTime(time), zone, isNamed ? abbreviation.group(2) : "");
+  }
+
+  private TemporalAccessor fields(String text) {
+    if (UTC_WITH_OFFSET.matcher(text).find()) {
       throw malformed();
     }
-    LocalDate date =
-        word == null
-            ? date(day)
-            : LocalDate.ofInstant(now, zone(time))
-                .minusDays(word.equalsIgnoreCase("today") ? 0 : 1);
-    return instant(dateTime(date, time), time);
-  }
-
-  private Instant mostRecent(Matcher time) {
-    ZoneId zone = zone(time);
-    LocalDateTime today = dateTime(LocalDate.ofInstant(now, zone), time);
-    return instant(today.atZone(zone).toInstant().isAfter(now) ? today.minusDays(1) : today, time);
-  }
-
-  private LocalDate date(Matcher day) {
     try {
-      return LocalDate.of(number(day.group(1)), number(day.group(3)), number(day.group(4)));
-    } catch (DateTimeException e) {
-      throw refused("that day does not exist");
+      // `date --iso-8601=ns` prints a decimal comma, and Java the zone's name after its offset.
+      return FORMAT.parse(
+          text.replaceFirst("(?<=\\d),(?=\\d)", ".")
+              .replaceFirst("(?<=[-+]\\d\\d:\\d\\d|Z)\\[.+]$", ""));
+    } catch (DateTimeParseException e) {
+      throw e.getCause() == null ? malformed() : refused(e.getCause().getMessage());
     }
   }
 
-  private LocalDateTime dateTime(LocalDate date, Matcher time) {
-    int hour = number(time.group("hour"));
-    int minute = number(time.group("minute"));
-    int second = number(time.group("second"));
-    String fraction = time.group("fraction");
-    int millis = fraction == null ? 0 : number((fraction + "00").substring(0, 3));
-    String half = time.group("half");
-    if (half == null && hour == 24 && minute + second + millis == 0) {
-      return date.plusDays(1).atStartOfDay();
-    }
-    if (hour > (half == null ? 23 : 12) || minute > 59 || second > 59) {
-      throw refused("that time of day does not exist");
-    }
-    if (half != null) {
-      hour = hour % 12 + (half.equalsIgnoreCase("PM") ? 12 : 0);
-    }
-    return date.atTime(LocalTime.of(hour, minute, second, millis * 1_000_000));
+  /** Without a name, the last day on which that time has passed. */
+  private LocalDate recentDay(String name, LocalTime time, ZoneId zone) {
+    LocalDate today = LocalDate.ofInstant(now, zone);
+    boolean isYesterday =
+        name.isEmpty()
+            ? today.atTime(time).atZone(zone).toInstant().isAfter(now)
+            : name.equalsIgnoreCase("yesterday");
+    return isYesterday ? today.minusDays(1) : today;
   }
 
-  /** The zone that the text names; the local zone if it has none, or only an abbreviation. */
-  private ZoneId zone(Matcher time) {
-    String name = time.group("zone");
-    if (name == null || isAbbreviation(name)) {
-      return localZone;
-    }
-    if (name.matches("(?i)Z|UTC|GMT")) {
-      return ZoneOffset.UTC;
-    }
-    Matcher offset = OFFSET.matcher(name);
-    if (offset.matches()) {
-      return ZoneOffset.of(offset.group(1));
-    }
-    // Not UTC+1: in the TZ variable that is the offset -01:00.
-    if (!name.contains("/")) {
-      throw malformed();
-    }
-    return ZoneId.of(name);
-  }
-
-  private static boolean isAbbreviation(String zone) {
-    return zone.matches("(?i)(?!UTC$|GMT$)[A-Z]{2,5}");
-  }
-
-  private Instant instant(LocalDateTime local, Matcher time) {
-    ZoneId zone = zone(time);
+  private Instant instant(LocalDateTime local, ZoneId zone, String name) {
     List<ZoneOffset> offsets = zone.getRules().getValidOffsets(local);
     if (offsets.isEmpty()) {
       throw clockChange("does not exist", local, zone);
     }
-    String name = time.group("zone");
-    if (name != null && isAbbreviation(name)) {
+    if (!name.isEmpty()) {
       // CST or IST mean different offsets in different countries, so only the user's own is safe.
       offsets =
           offsets.stream()
@@ -202,7 +202,7 @@ final class PointInTime {
     if (offsets.size() > 1) {
       throw clockChange("occurs twice", local, zone);
     }
-    return local.toInstant(offsets.get(0));
+    return local.toInstant(offsets.getFirst());
   }
 
   private MetadataException clockChange(String problem, LocalDateTime local, ZoneId zone) {
@@ -217,10 +217,6 @@ final class PointInTime {
             zone,
             local.atOffset(change.getOffsetBefore()),
             local.atOffset(change.getOffsetAfter())));
-  }
-
-  private static int number(String digits) {
-    return digits == null ? 0 : Integer.parseInt(digits);
   }
 
   private MetadataException malformed() {

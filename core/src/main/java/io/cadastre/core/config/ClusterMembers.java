@@ -5,6 +5,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The masters of a cluster, in the order of the configuration: {@code
@@ -19,6 +21,8 @@ public final class ClusterMembers {
 
   /** Readers are in the list too, because every master takes its own ports from it. */
   static final int MAX_MEMBERS = MAX_VOTERS + MAX_READERS;
+
+  private static final Pattern ADDRESS = Pattern.compile("(\\[.*]|[^:]+)(:\\d+)(:\\d+)(:\\d+)");
 
   private final List<ClusterMember> members;
 
@@ -59,28 +63,15 @@ public final class ClusterMembers {
     }
     String name = entry.substring(0, equals);
     NodeNameType.check(name);
-    String address = entry.substring(equals + 1);
-    int hostEnd = HostPort.hostEnd(address);
-    String[] ports =
-        hostEnd > 0 && hostEnd < address.length() && address.charAt(hostEnd) == ':'
-            ? address.substring(hostEnd + 1).split(":", -1)
-            : new String[0];
-    if (ports.length != 3) {
+    Matcher address = ADDRESS.matcher(entry.substring(equals + 1));
+    if (!address.matches()) {
       throw new IllegalArgumentException("'" + entry + "' is not NAME=HOST:RAFT:RPC:HTTP");
     }
     try {
-      String host = HostPort.unbracketed(address.substring(0, hostEnd));
-      ClusterMember member =
-          new ClusterMember(
-              name,
-              host,
-              HostPort.parsePort(ports[0]),
-              HostPort.parsePort(ports[1]),
-              HostPort.parsePort(ports[2]));
-      member.raft();
-      member.rpc();
-      member.http();
-      return member;
+      HostPort raft = HostPort.parse(address.group(1) + address.group(2));
+      HostPort rpc = HostPort.parse(address.group(1) + address.group(3));
+      HostPort http = HostPort.parse(address.group(1) + address.group(4));
+      return new ClusterMember(name, raft.host(), raft.port(), rpc.port(), http.port());
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("'" + entry + "': " + e.getMessage(), e);
     }

@@ -1,28 +1,20 @@
 package io.cadastre.core.config;
 
+import com.google.common.net.HostAndPort;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.util.regex.Pattern;
 
 /**
  * A host and a TCP port. The host is a name, an IPv4 address, or an IPv6 address without brackets.
  */
 public record HostPort(String host, int port) {
   private static final String HTTP = "http://";
+  private static final Pattern HOST = Pattern.compile("[\\w.:%-]+");
 
   public HostPort {
-    if (host.isEmpty()) {
-      throw new IllegalArgumentException("the host is empty");
-    }
-    for (int i = 0; i < host.length(); i++) {
-      char c = host.charAt(i);
-      boolean allowed =
-          (c >= '0' && c <= '9')
-              || (c >= 'a' && c <= 'z')
-              || (c >= 'A' && c <= 'Z')
-              || ".-_:%".indexOf(c) >= 0;
-      if (!allowed) {
-        throw new IllegalArgumentException("'" + host + "' is not a host name or address");
-      }
+    if (!HOST.matcher(host).matches()) {
+      throw new IllegalArgumentException("'" + host + "' is not a host name or address");
     }
     if (port < 1 || port > 65_535) {
       throw new IllegalArgumentException("port " + port + " is not between 1 and 65535");
@@ -35,23 +27,17 @@ public record HostPort(String host, int port) {
    * @throws IllegalArgumentException saying what is wrong
    */
   public static HostPort parse(String text) {
-    String address = withoutScheme(text);
-    int end = hostEnd(address);
-    if (end < 0 || end == address.length()) {
-      throw new IllegalArgumentException(
-          "'"
-              + text
-              + "' is not host:port; the port is missing (the default client port is 19871)");
+    HostAndPort address = HostAndPort.fromString(withoutScheme(text));
+    if (address.hasPort()) {
+      return new HostPort(address.getHost(), address.getPort());
     }
-    if (end == address.length() - 1 || address.charAt(end) != ':') {
-      throw new IllegalArgumentException("'" + text + "' is not host:port");
-    }
-    if (address.indexOf(':') != address.lastIndexOf(':') && !address.startsWith("[")) {
-      throw new IllegalArgumentException(
-          "'" + text + "' has several colons; an IPv6 address is written as [::1]:PORT");
-    }
-    return new HostPort(
-        unbracketed(address.substring(0, end)), parsePort(address.substring(end + 1)));
+    throw new IllegalArgumentException(
+        "'"
+            + text
+            + "' is not host:port; "
+            + (address.getHost().contains(":")
+                ? "an IPv6 address is written as [::1]:PORT"
+                : "the port is missing (the default client port is 19871)"));
   }
 
   /** An address copied from a browser. Its protocol is another one, but which host is clear. */
@@ -65,22 +51,6 @@ public record HostPort(String host, int port) {
     }
     String address = text.substring(HTTP.length());
     return address.endsWith("/") ? address.substring(0, address.length() - 1) : address;
-  }
-
-  /** The index after the host: after the bracket, or of the first colon; -1 if there is none. */
-  static int hostEnd(String text) {
-    return text.startsWith("[") ? text.indexOf(']') + 1 : text.indexOf(':');
-  }
-
-  static String unbracketed(String host) {
-    return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
-  }
-
-  static int parsePort(String text) {
-    if (text.isEmpty() || text.length() > 5 || !text.chars().allMatch(c -> c >= '0' && c <= '9')) {
-      throw new IllegalArgumentException("'" + text + "' is not a port between 1 and 65535");
-    }
-    return Integer.parseInt(text);
   }
 
   /**

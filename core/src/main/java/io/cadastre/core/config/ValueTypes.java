@@ -1,5 +1,6 @@
 package io.cadastre.core.config;
 
+import com.google.common.net.HostAndPort;
 import io.cadastre.core.error.MetadataException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -318,12 +319,12 @@ final class ValueTypes {
   static ValueType<String> host() {
     return new SimpleType<>(
         text -> {
-          String host = HostPort.unbracketed(text);
-          if (host.indexOf(':') >= 0 && host.indexOf(':') == host.lastIndexOf(':')) {
+          HostAndPort address = HostAndPort.fromString(text);
+          if (address.hasPort()) {
             throw new IllegalArgumentException(
                 "remove the port; ports are set in cadastre.cluster.members");
           }
-          return new HostPort(host, 1).host();
+          return new HostPort(address.getHost(), 1).host();
         },
         "a host name or address of this machine",
         "text",

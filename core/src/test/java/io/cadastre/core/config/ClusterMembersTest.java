@@ -23,8 +23,7 @@ class ClusterMembersTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {"m1 = a:1:2:3 , m2=b:1:2:3", "m1=a:1:2:3,m2=b:1:2:3,"})
+  @ValueSource(strings = {"m1 = a:1:2:3 , m2=b:1:2:3", "m1=a:1:2:3,m2=b:1:2:3,"})
   void ignoresSpacesAndAFinalComma(String text) {
     assertThat(ClusterMembers.parse(text)).hasToString("m1=a:1:2:3,m2=b:1:2:3");
   }
@@ -47,8 +46,8 @@ class ClusterMembersTest {
         "m1=[::1]|is not NAME=HOST:RAFT:RPC:HTTP",
         "m1=::1:1:2:3|is not NAME=HOST:RAFT:RPC:HTTP",
         "m1=:1:2:3|is not NAME=HOST:RAFT:RPC:HTTP",
-        "m1=a:x:2:3|'m1=a:x:2:3': 'x' is not a port between 1 and 65535",
-        "m1=a:1:2:70000|'m1=a:1:2:70000': port 70000 is not between 1 and 65535",
+        "m1=a:x:2:3|'m1=a:x:2:3' is not NAME=HOST:RAFT:RPC:HTTP",
+        "m1=a:1:2:70000|'m1=a:1:2:70000': Port number out of range: a:70000",
         "m1=a:1:2:0|port 0 is not between 1 and 65535",
         "m1=a/b:1:2:3|'a/b' is not a host name or address",
         "m1=a:1:2:3,m1=a:4:5:6|the name 'm1' is listed twice",

@@ -274,12 +274,4 @@ class ConfigKeysTest {
     assertThat(ConfigKeys.require("cadastre.user.file.metadata.sync.interval", ConfigScope.POLICY))
         .isSameAs(ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL);
   }
-
-  @Test
-  void editDistanceCountsInsertionsRemovalsAndReplacements() {
-    assertThat(NearestName.edits("kitten", "sitting")).isEqualTo(3);
-    assertThat(NearestName.edits("", "abc")).isEqualTo(3);
-    assertThat(NearestName.edits("abc", "")).isEqualTo(3);
-    assertThat(NearestName.edits("same", "same")).isZero();
-  }
 }

@@ -8,10 +8,9 @@ import subprocess
 import sys
 import tarfile
 from asyncio import CancelledError
-from concurrent.futures import ThreadPoolExecutor
 from contextlib import AsyncExitStack, ExitStack, closing, nullcontext, suppress
 from pathlib import Path
-from typing import Any, Callable, Generator
+from typing import Any, Callable, Generator, Iterable
 
 import fsspec
 import pytest
@@ -36,13 +35,20 @@ def test_any_exception_in_a_block_keeps_the_old_file(
         fs: CadastreFileSystem, local: Place, opener: Opener, caplog: pytest.LogCaptureFixture) -> None:
     fill(fs, local, "old")
     for failure in (ValueError(), SystemExit(143), CancelledError(), KeyboardInterrupt(), SystemExit(0)):
-        assert not caplog.text
         with pytest.raises(type(failure)), opener(fs, local.path + "/old") as file:
             file.write("half")
             raise failure
         del file
         assert files_in(fs, local) == {"old": "old"}
-    assert "was not written" in caplog.text  # The exit code 0 would hide that.
+    assert "was not written" in caplog.text
+
+
+@pytest.mark.parametrize("name", ["open", "open gzip"])
+def test_an_error_that_ends_the_block_of_a_file_needs_no_warning(
+        fs: CadastreFileSystem, local: Place, name: str, caplog: pytest.LogCaptureFixture) -> None:
+    with pytest.raises(ZeroDivisionError), OPENERS[name](fs, local.path + "/a") as file:
+        fail_after_half(file)
+    assert not caplog.text
 
 
 @pytest.mark.parametrize("name", ["open", "open gzip", "fsspec.open"])
@@ -54,43 +60,17 @@ def test_a_generator_that_is_closed_in_a_block_says_that_it_wrote_nothing(fs: Ca
 
     fill(fs, local, "old")
     next(generator := write())
-    with pytest.raises(OSError, match="catch GeneratorExit"):
+    with pytest.raises(OSError, match="not written.*GeneratorExit"):
         generator.close()
     assert files_in(fs, local) == {"old": "old"}
 
 
-LIBRARY = """
-import io
-
-class Writer:
-    def __init__(self, file):
-        self.file = file
-    def __enter__(self):
-        return self.file
-    def __exit__(self, *failure):
-        self.close()
-    def close(self):
-        self.file.close()
-    def __del__(self):
-        self.close()
-
-def save(fs, path, rows):
+def save(fs: CadastreFileSystem, path: str, rows: Iterable[str]) -> None:
     file = io.TextIOWrapper(fs.open(path, "wb"))
     try:
         file.writelines(rows)
     finally:
         file.close()
-"""
-
-
-def installed(name: str, source: str) -> dict[str, Any]:
-    """The members of a module that behaves as if pip had installed it."""
-    members: dict[str, Any] = {"__name__": name}
-    exec(compile(source, f"/venv/lib/site-packages/{name}.py", "exec"), members)
-    return members
-
-
-library = installed("library", LIBRARY)
 
 
 def fail_after_half(file: Any) -> None:
@@ -143,36 +123,20 @@ def with_own_manager_in_own_block(fs: CadastreFileSystem, path: str) -> None:
         fail_after_half(file)
 
 
-def with_manager_of_library(fs: CadastreFileSystem, path: str) -> None:
-    with library["Writer"](fs.open(path, "w")) as file:
-        fail_after_half(file)
-
-
-def by_function_of_library(fs: CadastreFileSystem, path: str) -> None:
-    library["save"](fs, path, (str(1 / row) for row in (1, 0)))
+def in_finally_clause(fs: CadastreFileSystem, path: str) -> None:
+    save(fs, path, (str(1 / row) for row in (1, 0)))
 
 
 @pytest.mark.parametrize("write", [
     in_exit_stack, in_async_exit_stack, with_callback, with_closing, with_closing_in_own_block, with_own_manager_in_own_block,
-    with_manager_of_library, by_function_of_library])
-def test_an_unknown_caller_that_closes_after_a_failure_keeps_the_old_file_and_warns(
+    in_finally_clause])
+def test_a_close_during_a_failure_keeps_the_old_file_and_warns(
         fs: CadastreFileSystem, local: Place, write: Opener, caplog: pytest.LogCaptureFixture) -> None:
     fill(fs, local, "old")
     with pytest.raises(ZeroDivisionError):
         write(fs, local.path + "/old")
     assert files_in(fs, local) == {"old": "old"}
     assert "/old was not written, because it was closed during the handling of ZeroDivisionError" in caplog.text
-
-
-def test_a_handler_that_closes_through_a_library_learns_that_nothing_was_written(fs: CadastreFileSystem, local: Place) -> None:
-    fill(fs, local, "old")
-    writer = library["Writer"](fs.open(local.path + "/old", "w"))
-    try:
-        fail_after_half(writer.file)
-    except ZeroDivisionError:
-        with pytest.raises(OSError, match="was not written"):
-            writer.close()
-    assert files_in(fs, local) == {"old": "old"}
 
 
 def finish_generator(fs: CadastreFileSystem, path: str) -> None:
@@ -190,7 +154,7 @@ def finish_generator(fs: CadastreFileSystem, path: str) -> None:
 
 def finish_task(fs: CadastreFileSystem, path: str) -> None:
     async def record() -> None:
-        with fsspec.open("cadastre://" + path, "w", **fs.storage_options) as file:
+        with fs.open(path, "w") as file:
             file.write("new")
             loop.stop()
             await stop
@@ -221,22 +185,33 @@ def suppress_in_exit_stack(fs: CadastreFileSystem, path: str) -> None:
         raise KeyError
 
 
-@pytest.mark.parametrize("write", [finish_generator, finish_task, enter_in_handler, suppress_in_exit_stack])
-def test_a_block_that_ends_normally_publishes_during_an_unrelated_exception(
+def close_after_handler(fs: CadastreFileSystem, path: str) -> None:
+    file = fs.open(path, "wb")
+    try:
+        raise KeyError
+    except KeyError:
+        file.write(b"new")
+    file.close()
+
+
+def open_in_inner_handler(fs: CadastreFileSystem, path: str) -> None:
+    try:
+        raise KeyError
+    except KeyError:
+        try:
+            raise ValueError
+        except ValueError:
+            file = fs.open(path, "w")
+        file.write("new")
+        file.close()
+
+
+@pytest.mark.parametrize("write", [
+    finish_generator, finish_task, enter_in_handler, suppress_in_exit_stack, close_after_handler, open_in_inner_handler])
+def test_an_unrelated_exception_does_not_fail_a_write(
         fs: CadastreFileSystem, local: Place, write: Opener, caplog: pytest.LogCaptureFixture) -> None:
     write(fs, local.path + "/a")
     assert files_in(fs, local) == {"a": "new"} and not caplog.text
-
-
-def test_a_handler_that_closes_an_exit_stack_learns_that_nothing_was_written(fs: CadastreFileSystem, local: Place) -> None:
-    fill(fs, local, "old")
-    stack = ExitStack()
-    try:
-        fail_after_half(stack.enter_context(fs.open(local.path + "/old", "w")))
-    except ZeroDivisionError:
-        with pytest.raises(OSError, match="was not written"):
-            stack.close()
-    assert files_in(fs, local) == {"old": "old"}
 
 
 def test_a_writer_that_fails_without_closing_its_file_keeps_the_old_one(fs: CadastreFileSystem, local: Place) -> None:
@@ -255,21 +230,10 @@ def test_a_block_in_a_handler_that_raises_the_same_exception_again_keeps_the_old
         try:
             raise KeyError
         except KeyError:
-            with io.TextIOWrapper(fs.open(local.path + "/old", "wb")) as file:
+            with fs.open(local.path + "/old", "w") as file:
                 file.write("half")
                 raise
     assert files_in(fs, local) == {"old": "old"}
-
-
-def test_a_program_may_close_in_a_handler_what_its_thread_pool_has_opened(fs: CadastreFileSystem, local: Place) -> None:
-    with ThreadPoolExecutor() as threads:
-        file = threads.submit(fs.open, local.path + "/a", "wb").result()
-    file.write(b"new")
-    try:
-        raise KeyError
-    except KeyError:
-        file.close()
-    assert files_in(fs, local) == {"a": "new"}
 
 
 def test_a_later_exception_is_not_taken_for_the_one_during_which_the_file_was_opened(fs: CadastreFileSystem, local: Place) -> None:
@@ -297,48 +261,12 @@ def test_a_report_that_is_written_during_a_failure_is_published(
             raise ZeroDivisionError
         except ZeroDivisionError:
             report("except")
-            library["save"](fs, local.path + "/library", ["report"])
+            save(fs, local.path + "/saved", ["report"])
             raise
         finally:
             report("finally")
     sizes = fs.du(local.path, total=False)
     assert len(sizes) == 4 and all(sizes.values()) and not caplog.text
-
-
-APPLICATION = """
-def finish(log):
-    log.close()
-
-def main(fs, path):
-    log = fs.open(path, "w")
-    try:
-        log.write("log")
-        raise ZeroDivisionError
-    except ZeroDivisionError:
-        finish(log)
-"""
-
-
-def test_an_installed_program_publishes_the_log_that_it_closes_in_a_handler(
-        fs: CadastreFileSystem, local: Place, caplog: pytest.LogCaptureFixture) -> None:
-    with ThreadPoolExecutor() as threads:  # The stack of a new thread has no other program.
-        threads.submit(installed("application", APPLICATION)["main"], fs, local.path + "/log").result()
-    assert files_in(fs, local) == {"log": "log"}
-    assert "/log was published, and may be incomplete" in caplog.text
-
-
-def test_a_context_manager_of_the_program_publishes_its_log_after_a_failure(fs: CadastreFileSystem, local: Place) -> None:
-    class Logged:
-        def __enter__(self) -> None:
-            self.log = io.TextIOWrapper(fs.open(local.path + "/log", "wb"))
-
-        def __exit__(self, *failure: Any) -> None:
-            self.log.write("failed")
-            self.log.close()
-
-    with pytest.raises(SystemExit), Logged():
-        raise SystemExit
-    assert files_in(fs, local) == {"log": "failed"}
 
 
 @pytest.mark.parametrize("name", ["open", "fsspec.open", "TextIOWrapper"])
@@ -369,93 +297,89 @@ def test_an_interrupted_close_leaves_no_temporary_file(
     assert files_in(fs, local) == {"old": "old"}
 
 
-def run_without_close(fs: CadastreFileSystem, place: Place, end: str) -> str:
-    """Writes one file through a global variable, and one through a local variable."""
-    fill(fs, place, "a", "b")
-    program = f"""
-import sys
-from cadastre_fsspec import CadastreFileSystem
-fs = CadastreFileSystem(**{fs.storage_options})
-a = fs.open("{place.path}/a", "w")
-a.write("new" * 10_000)
-a.write("end")
+def run(fs: CadastreFileSystem, program: str) -> "subprocess.CompletedProcess[str]":
+    start = f"import atexit, contextlib, sys, cadastre_fsspec\nfs = cadastre_fsspec.CadastreFileSystem(**{fs.storage_options})"
+    return subprocess.run([sys.executable, "-c", start + program], cwd=Path(__file__).parents[1], capture_output=True, text=True,
+                          timeout=60)
+
+
+@pytest.mark.parametrize("end", ["pass", "sys.exit(143)", "1 / 0"])
+def test_a_file_that_is_open_at_exit_is_reported_and_not_published(fs: CadastreFileSystem, place: Place, end: str) -> None:
+    fill(fs, place, "old")
+    errors = run(fs, f"""
+file = fs.open("{place.path}/old", "w")
+file.write("new" * 10_000)
+{end}""").stderr
+    assert "/old was not written" in errors
+    assert files_in(fs, place) == {"old": "old"}
+
+
+def test_an_uncaught_exception_fails_only_the_writes_that_began_before_it(fs: CadastreFileSystem, local: Place) -> None:
+    fill(fs, local, "closed", "dropped")
+    errors = run(fs, f"""
+def report():
+    file = fs.open("{local.path}/report", "w")
+    file.write("new")
+    file.close()
 def main():
-    b = fs.open("{place.path}/b", "wb")
-    b.write(b"new")
-    {end}
-main()"""
-    return run(program)
-
-
-def run(program: str) -> str:
-    return subprocess.run([sys.executable, "-c", program], cwd=Path(__file__).parents[1], capture_output=True, text=True,
-                          timeout=60).stderr
-
-
-@pytest.mark.parametrize("end, published", [("pass", True), ("sys.exit(143)", False), ("1 / 0", False)])
-def test_a_program_that_fails_does_not_publish_its_open_files(
-        fs: CadastreFileSystem, local: Place, end: str, published: bool) -> None:
-    assert run_without_close(fs, local, end).count("was not written") == (0 if published else 2)
-    assert files_in(fs, local) == ({"a": "new" * 10_000 + "end", "b": "new"} if published else {"a": "a", "b": "b"})
-
-
-@pytest.mark.parametrize("end", ["sys.exit(143)", "1 / 0"])
-def test_after_a_failed_program_only_its_own_code_publishes_files(fs: CadastreFileSystem, local: Place, end: str) -> None:
-    fill(fs, local, "exit", "finalizer")
-    errors = run(f"""
-import atexit, contextlib, sys
-from cadastre_fsspec import CadastreFileSystem
-fs = CadastreFileSystem(**{fs.storage_options})
-library = {{"__name__": "library"}}
-exec(compile({LIBRARY!r}, "/venv/lib/site-packages/library.py", "exec"), library)
-def main():
-    writers = [library["Writer"](fs.open("{local.path}/" + name, "wb")) for name in ("exit", "finalizer")]
-    log = fs.open("{local.path}/log", "wb")
-    for file in (log, writers[0].file, writers[1].file):
-        file.write(b"new")
-    atexit.register(writers[0].close)
-    stack = contextlib.ExitStack()
-    stack.callback(lambda: log.close())
-    atexit.register(stack.close)
-    atexit.register(library["save"], fs, "{local.path}/report", ["new"])
-    {end}
-main()""")
-    assert files_in(fs, local) == {"exit": "exit", "finalizer": "finalizer", "log": "new", "report": "new"}, errors
+    closed, dropped = (fs.open("{local.path}/" + name, "wb") for name in ("closed", "dropped"))
+    closed.write(b"half")
+    dropped.write(b"half")
+    atexit.register(closed.close)
+    atexit.register(report)
+    1 / 0
+main()""").stderr
+    assert files_in(fs, local) == {"closed": "closed", "dropped": "dropped", "report": "new"}, errors
     assert errors.count("was not written") == 2
 
 
-@pytest.mark.parametrize("end, published", [("sys.exit(0)", True), ("sys.exit()", True), ("sys.exit(1)", False),
-                                            ("sys.exit('')", False), ("next(iter([]))", False)])
-def test_a_script_that_exits_with_success_writes_the_files_that_it_has_others_close(
-        fs: CadastreFileSystem, place: Place, end: str, published: bool) -> None:
-    errors = run(f"""
-import atexit, contextlib, sys
-from cadastre_fsspec import CadastreFileSystem
-fs = CadastreFileSystem(**{fs.storage_options})
+@pytest.mark.parametrize("end", ["pass", "sys.exit(0)"])
+def test_a_script_that_succeeds_writes_the_files_that_it_closes_at_exit(fs: CadastreFileSystem, place: Place, end: str) -> None:
+    done = run(fs, f"""
 fs.touch("{place.path}/started")
 atexit.register((stack := contextlib.ExitStack()).close)
 stack.enter_context(fs.open("{place.path}/at exit", "w")).write("new")
-with contextlib.closing(fs.open("{place.path}/closing", "w")) as file:
-    file.write("new")
+{end}""")
+    assert (done.returncode, files_in(fs, place)) == (0, {"started": "", "at exit": "new"}), done.stderr
+
+
+@pytest.mark.parametrize("end, code", [("sys.exit(0)", 1), ("sys.exit()", 1), ("sys.exit(143)", 143)])
+def test_a_script_that_exits_before_it_closes_its_file_fails(fs: CadastreFileSystem, local: Place, end: str, code: int) -> None:
+    done = run(fs, f"""
+with contextlib.closing(fs.open("{local.path}/a", "w")) as file:
+    file.write("half")
     {end}""")
-    assert files_in(fs, place) == {"started": ""} | ({"at exit": "new", "closing": "new"} if published else {}), errors
+    assert (done.returncode, files_in(fs, local)) == (code, {})
+    assert "/a was not written" in done.stderr
 
 
-def test_the_end_of_an_iterator_is_no_failure(fs: CadastreFileSystem, local: Place, caplog: pytest.LogCaptureFixture) -> None:
-    stack, rows = ExitStack(), iter("ab")
-    file = stack.enter_context(fs.open(local.path + "/rows", "w"))
+@pytest.mark.s3
+def test_a_failure_that_the_client_cannot_see_publishes_no_more_than_in_s3fs(fs: CadastreFileSystem, bucket: Place) -> None:
+    errors = run(fs, f"""
+import fsspec
+def main():
+    files = []
+    for driver, prefix in ((fs, "{bucket.path}/ours"), (fsspec.filesystem("s3"), "{bucket.store_path}/s3fs")):
+        driver.touch(prefix + "-started")
+        files += [driver.open(prefix + name, "wb") for name in ("-dropped", "-closed")]
+        atexit.register(files[-1].close)
+    for file in files:
+        file.write(b"half")
+    sys.exit(143)
+main()""").stderr
+    names = files_in(fs, bucket).keys()
+    assert "ours-started" in names and {name.replace("ours", "s3fs") for name in names} <= names, errors
+
+
+def test_a_close_at_the_end_of_an_iterator_says_that_it_wrote_nothing(fs: CadastreFileSystem, local: Place) -> None:
+    file, rows = fs.open(local.path + "/rows", "w"), iter("ab")
     try:
         while True:
             file.write(next(rows))
     except StopIteration:
-        stack.close()
-    assert files_in(fs, local) == {"rows": "ab"} and not caplog.text
-
-
-@pytest.mark.s3
-def test_an_upload_that_is_open_at_exit_is_reported_and_does_not_hang(fs: CadastreFileSystem, bucket: Place) -> None:
-    assert "/a was not written" in run_without_close(fs, bucket, "pass")
-    assert files_in(fs, bucket) == {"a": "a", "b": "new"}
+        with pytest.raises(OSError, match="after its handler"):
+            file.close()
+    assert files_in(fs, local) == {}
 
 
 def test_a_transaction_with_a_failed_file_publishes_none_and_ends(fs: CadastreFileSystem, local: Place) -> None:

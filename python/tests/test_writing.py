@@ -95,8 +95,8 @@ def test_files_are_published_while_another_exception_is_handled(fs: CadastreFile
     try:
         raise Failure
     except Failure:
-        log.write(b"log")
-        log.close()
+        with log:
+            log.write(b"log")
         with fsspec.open(f"cadastre://{local.path}/report", "w", **fs.storage_options) as report:
             report.write("report")
     assert files_in(fs, local) == {"log": "log", "report": "report"}

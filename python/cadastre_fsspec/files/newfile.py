@@ -10,8 +10,7 @@ from typing import Any, Callable, Optional
 
 from ..drivers.kinds import is_s3
 from ..drivers.objects import error_code, has_own_stamp
-from .endings import Closer, Ending, Failure
-from .exits import Outcome, is_success
+from .endings import Ending
 from .writing import Draft
 
 _LOG = logging.getLogger("cadastre_fsspec")
@@ -29,35 +28,20 @@ class _Upload:
         self.settled = False
         self._discarded = False
         self.wanted = False  # Whether to publish the file if it is never closed.
-        self._interrupted = False  # Whether the last bytes came from a writer whose block had failed.
-        self._unnoticed = False  # Whether that failure looks like a success to the caller.
+        self.interrupted = False  # Whether the last bytes came during a failure. Some writers complete their format then.
 
-    def note_write(self) -> None:
-        """Some writers complete their format after an exception, and leave the file open."""
-        failure = self.ending.failure()
-        exception = failure.exception if failure and failure.closer is Closer.FAILED_WRITER else None
-        self._interrupted = exception is not None
-        self._unnoticed = isinstance(exception, GeneratorExit) or is_success(exception)
-
-    def close(self, exception: Optional[BaseException]) -> None:
-        """`exception` has ended the file's own `with` block."""
+    def close(self, failure_of_block: Optional[BaseException]) -> None:
         if self.settled:
             return
-        failure = self.ending.failure() if exception is None else Failure(exception, Closer.FAILED_WRITER)
-        outcome = self.ending.outcome_of_program()
-        if failure and failure.closer is not Closer.PROGRAM:
+        failure = self.ending.failure() if failure_of_block is None else failure_of_block
+        if failure is not None:
             self.discard()
-            _report_discarded(failure, self._path)
-        elif outcome is Outcome.FAILURE or sys.is_finalizing() and is_s3(self._draft.uri):
+            _report_discarded(failure, self._path, ended_block=failure is failure_of_block)
+        elif sys.is_finalizing():  # Python does not say whether the program has failed, and s3fs cannot publish a file now either.
             self.discard()
             _LOG.warning("%s was not written, because the program ended without closing it", self._path)
         elif self._autocommit:
             self.commit()
-            if failure:
-                _LOG.warning("%s was published, and may be incomplete, because the program closed it while it handled %s. "
-                             "A `with` block keeps the old file after an exception", self._path, type(failure.exception).__name__)
-            elif outcome is Outcome.UNKNOWN:
-                _LOG.warning("%s was published at exit, and may be incomplete if the program has failed", self._path)
         else:
             self._end(self.out.close)
 
@@ -130,29 +114,27 @@ class _Upload:
     def __del__(self) -> None:
         """Programs rely on files that they never close, as DuckDB does for compressed output."""
         try:
-            if self._unnoticed and not self.settled:
-                _LOG.warning("%s was not written, because its writer's `with` block did not reach its end", self._path)
-            elif self.wanted and self._autocommit and not self._interrupted:
+            if self.interrupted and not self.settled:
+                _LOG.warning("%s was not written, because it was left open after a write during an exception", self._path)
+            elif self.wanted and self._autocommit:
                 self.close(None)
             self.discard()
         except Exception as error:
             _LOG.warning("%s was never closed, and was not written: %s", self._path, error)
 
 
-def _report_discarded(failure: Failure, path: str) -> None:
-    """Stays silent only if the writer's own exception tells the caller. GeneratorExit and the exit code 0 look like a success."""
-    exception = failure.exception
-    if failure.closer is not Closer.FAILED_WRITER:
-        message = (f"{path} was not written, because it was closed during the handling of {type(exception).__name__}, and may be "
-                   "incomplete. If it is complete, close it before that exception or after its handler, or open it in the handler")
+def _report_discarded(failure: BaseException, path: str, ended_block: bool) -> None:
+    """Raises only in place of an exception that looks like a success. Any other one must reach the program's handlers."""
+    message = (f"{path} was not written, because it was closed during the handling of {type(failure).__name__}, and may be "
+               "incomplete. If it is complete, close it before that exception or after its handler")
+    if isinstance(failure, SystemExit) and failure.code in (None, 0):
+        failure.code = 1
+    elif isinstance(failure, (GeneratorExit, StopIteration, StopAsyncIteration)):
         _LOG.warning("%s", message)  # Wrappers and finalizers may ignore an error of `close`.
-        if failure.closer is Closer.UNKNOWN_FOR_PROGRAM and isinstance(exception, Exception):
-            raise OSError(message)
-    elif isinstance(exception, GeneratorExit):
-        raise OSError(f"{path} was not written, because its generator was closed inside the `with` block. "
-                      "If the file is complete then, catch GeneratorExit inside the block")
-    elif is_success(exception):
-        _LOG.warning("%s was not written, because the program exited inside the `with` block", path)
+        raise OSError(message)
+    elif ended_block:
+        return
+    _LOG.warning("%s", message)
 
 
 # The collector finalizes a cycle in any order. This keeps each upload out of its file's cycle, so that wrappers flush first.
@@ -178,7 +160,7 @@ class NewFile(io.BufferedIOBase):
             raise ValueError(f"{self.path} is closed")
         # PyArrow drops an unwritten file if it rejects a schema or an option. That must not empty the old file.
         self._upload.wanted = not self.deleted
-        self._upload.note_write()
+        self._upload.interrupted = self._upload.ending.failure() is not None
         try:
             return int(self._upload.out.write(data))
         except BaseException:
@@ -220,12 +202,14 @@ class NewFile(io.BufferedIOBase):
         self._upload.discard()
         super().close()
 
-    def __enter__(self) -> "NewFile":
-        self._upload.ending.has_block = True
-        return super().__enter__()
+    def note_success(self) -> None:
+        """A `with` block has ended normally, so an exception that other code is handling does not concern this file."""
+        self._upload.ending = Ending()
 
     def __exit__(self, kind: Any, failure: Optional[BaseException], *rest: Any) -> None:
-        if kind is not None:
+        if kind is None:
+            self.note_success()
+        else:
             super().close()
             self._upload.close(kind() if failure is None else failure)
         self.close()
@@ -264,24 +248,25 @@ class NewCompressedFile(io.BufferedIOBase):
                     raise
             self._file.close()
 
-    def __enter__(self) -> "NewCompressedFile":
-        self._file.__enter__()
-        return super().__enter__()
+    def note_success(self) -> None:
+        self._file.note_success()
 
     def __exit__(self, kind: Any, failure: Optional[BaseException], *rest: Any) -> None:
-        if kind is not None:
+        if kind is None:
+            self.note_success()
+        else:
             self._file.failure = failure or kind()
         self.close()
 
 
 class NewTextFile(io.TextIOWrapper):
-    """Passes the failure of a `with` block on to the NewFile below it, where TextIOWrapper would only close that."""
+    """Passes the result of a `with` block on to the NewFile below it, where TextIOWrapper would only close that."""
 
-    def __enter__(self) -> "NewTextFile":
-        self.buffer.__enter__()
-        return super().__enter__()
+    buffer: Any
 
     def __exit__(self, kind: Any, value: Any, traceback: Any) -> None:
-        if kind is not None:
+        if kind is None:
+            self.buffer.note_success()
+        else:
             self.buffer.__exit__(kind, value, traceback)
         self.close()

@@ -99,7 +99,7 @@ class PythonTest {
         "tests/test_writing.py");
   }
 
-  /** The client reads frames and bytecode to tell how a write ends, and both vary by version. */
+  /** How Python finalizes files and ends a program varies by version. */
   @Test
   @Needs(Tool.PYTHON_OLDEST)
   void writesEndRightInTheOldestPython() throws Exception {

@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-from cadastre_fsspec import CadastreFileSystem
+from cadastre_fsspec import CadastreFileSystem, NoAnswer
 from test_masters import ENTRY, OK, Serve, serve
 
 __all__ = ["serve"]
@@ -29,12 +29,20 @@ def test_each_end_user_is_sent_with_the_engines_token(serve: Serve, monkeypatch:
         CadastreFileSystem(server.address, token="env:TOKEN", user=" ")
 
 
-@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "utf-16-le"])
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
 def test_a_token_file_is_read_as_editors_save_it(serve: Serve, tmp_path: Path, encoding: str) -> None:
     (tmp_path / "token").write_bytes("secret\r\n".encode(encoding))
     server = serve(OK + ENTRY)
     CadastreFileSystem(server.address, token=f"file:{tmp_path}/token").info("/t")
     assert server.requests[-1]["Authorization"] == "Bearer secret"
+
+
+@pytest.mark.parametrize("content, line", [("secret".encode("utf-16-le"), 1), (b"\nsecret\xe9", 2)])
+def test_the_encoding_of_a_token_file_is_not_guessed(serve: Serve, tmp_path: Path, content: bytes, line: int) -> None:
+    (tmp_path / "token").write_bytes(content)
+    with pytest.raises(NoAnswer, match=f"/token, line {line}: expected UTF-8") as raised:
+        CadastreFileSystem(serve(OK + ENTRY).address, token=f"file:{tmp_path}/token").info("/t")
+    assert "secret" not in str(raised.value)
 
 
 @pytest.mark.parametrize("host", ["1271234567", "1270.1"])

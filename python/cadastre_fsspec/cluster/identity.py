@@ -5,11 +5,11 @@ import os
 import re
 from contextlib import suppress
 from functools import cached_property
-from pathlib import Path
 from typing import Sequence, Union
 
+from ..text import read_text
+
 _MAX_GROUPS = 1000  # Masters refuse more.
-_ENCODING_BYTES = re.compile(rb"^[\x80-\xff]+|\x00")
 
 
 class Identity:
@@ -42,10 +42,7 @@ class Identity:
         kind, _, place = self.token.partition(":")
         if kind not in ("file", "env"):
             raise ValueError("token: expected file:PATH or env:NAME, and not the token itself")
-        if kind == "file":  # Tokens are ASCII, so UTF-8 and UTF-16 are equal without byte order marks and zeros.
-            words = _ENCODING_BYTES.sub(b"", Path(place).read_bytes()).decode().split()
-        else:
-            words = os.environ.get(place, "").split()
+        words = (read_text(place) if kind == "file" else os.environ.get(place, "")).split()
         if len(words) != 1 or not (words[0].isascii() and words[0].isprintable()):
             raise ValueError(f"token: expected a token and nothing else in {self.token}")
         return words[0]

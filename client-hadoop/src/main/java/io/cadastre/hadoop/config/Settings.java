@@ -1,9 +1,6 @@
 package io.cadastre.hadoop.config;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Paths;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -48,7 +45,6 @@ public final class Settings {
   private static final long MAX_PART_BYTES = 1L << 30;
   private static final String FILE = "file:";
   private static final String ENVIRONMENT = "env:";
-  private static final Pattern ENCODING_BYTES = Pattern.compile("^[\\x80-\\xff]+|\\x00");
   private static final Pattern BARE_NUMBER = Pattern.compile("0*[1-9][0-9]*");
   private static final Pattern PRINTABLE = Pattern.compile("[!-~]+");
 
@@ -269,11 +265,7 @@ public final class Settings {
     }
     String token;
     if (reference.startsWith(FILE)) {
-      String file = reference.substring(FILE.length());
-      // Tokens are ASCII, so UTF-8 and UTF-16 are equal once byte order marks and zeros are
-      // removed.
-      String text = new String(Files.readAllBytes(Paths.get(file)), StandardCharsets.ISO_8859_1);
-      token = ENCODING_BYTES.matcher(text).replaceAll("");
+      token = TextFile.read(reference.substring(FILE.length()));
     } else if (reference.startsWith(ENVIRONMENT)) {
       token = System.getenv(reference.substring(ENVIRONMENT.length()));
     } else {

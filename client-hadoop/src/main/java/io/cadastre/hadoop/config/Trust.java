@@ -3,6 +3,7 @@ package io.cadastre.hadoop.config;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Paths;
@@ -19,23 +20,22 @@ import javax.net.ssl.TrustManagerFactory;
 /** Connections to masters whose certificates a CA of one's own has signed. */
 public final class Trust {
   /** By the file's content. File systems share connections only if they have the same factory. */
-  private static final Map<String, SSLSocketFactory> FACTORIES = new HashMap<>();
+  private static final Map<ByteBuffer, SSLSocketFactory> FACTORIES = new HashMap<>();
 
   private Trust() {}
 
   /**
-   * Connections that trust the certificates of a PEM file, and no others.
+   * Connections that trust the certificates of a PEM or DER file, and no others.
    *
    * @throws IOException if it cannot be read, or holds none
    */
   public static synchronized SSLSocketFactory in(String file) throws IOException {
     try {
-      byte[] certificates = Files.readAllBytes(Paths.get(file));
-      String key = new String(certificates, StandardCharsets.ISO_8859_1);
+      byte[] bytes = Files.readAllBytes(Paths.get(file));
+      ByteBuffer key = ByteBuffer.wrap(bytes);
       if (!FACTORIES.containsKey(key)) {
-        FACTORIES.put(
-            key,
-            trusting(new ByteArrayInputStream(plain(key).getBytes(StandardCharsets.ISO_8859_1))));
+        byte[] certificates = isDer(bytes) ? bytes : unindented(TextFile.decode(file, bytes));
+        FACTORIES.put(key, trusting(new ByteArrayInputStream(certificates)));
       }
       return FACTORIES.get(key);
     } catch (IOException | GeneralSecurityException e) {
@@ -51,13 +51,15 @@ public final class Trust {
     }
   }
 
-  /** Removes from PEM what Java's parser refuses: a byte order mark, UTF-16 and indentation. */
-  private static String plain(String bytes) {
-    String text = bytes.replace("\0", "");
-    int start = text.indexOf("-----BEGIN ");
-    return start < 0
-        ? bytes
-        : text.substring(start).replaceAll("(?m)^[ \t]+|[ \t]+$", "").trim() + "\n";
+  /** The tag of a sequence and the start of a long length, which no text begins with. */
+  private static boolean isDer(byte[] bytes) {
+    return bytes.length > 1 && bytes[0] == 0x30 && (bytes[1] & 0xc0) == 0x80;
+  }
+
+  /** Java's parser refuses indented PEM. */
+  private static byte[] unindented(String pem) {
+    String lines = pem.replaceAll("(?m)^[ \t]+|[ \t]+$", "").trim() + "\n";
+    return lines.getBytes(StandardCharsets.UTF_8);
   }
 
   private static SSLSocketFactory trusting(InputStream in)

@@ -9,12 +9,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.Paths;
+import java.util.Base64;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class TrustTest {
   @Test
-  void aByteOrderMarkIndentationAndUtf16AreRead(@TempDir Path directory) throws IOException {
+  void aByteOrderMarkIndentationUtf16AndDerAreRead(@TempDir Path directory) throws IOException {
     String pem =
         new String(
             Files.readAllBytes(Paths.get("../server/src/test/resources/openssl/ca.crt")), UTF_8);
@@ -22,7 +23,9 @@ class TrustTest {
         new byte[][] {
           ("\uFEFF" + pem).getBytes(UTF_8),
           pem.replaceAll("(?m)^", "    ").getBytes(UTF_8),
-          pem.getBytes(UTF_16)
+          ("# Z\u00fcrich\n\n" + pem).getBytes(UTF_8),
+          pem.getBytes(UTF_16),
+          Base64.getMimeDecoder().decode(pem.replaceAll("-----.*-----", ""))
         }) {
       assertThat(Trust.in(Files.write(directory.resolve("ca"), form).toString())).isNotNull();
     }

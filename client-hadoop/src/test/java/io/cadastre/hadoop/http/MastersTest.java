@@ -326,5 +326,12 @@ class MastersTest {
     Files.writeString(file, "Token of etl:\ncad_secret\n");
     assertThatThrownBy(() -> Settings.token("file:" + file))
         .hasMessage("fs.cadastre.token: expected a token and nothing else in file:" + file);
+    Files.write(file, "cad_secret".getBytes("UTF-16LE"));
+    assertThatThrownBy(() -> Settings.token("file:" + file))
+        .hasMessageStartingWith(file + ", line 1: expected UTF-8");
+    Files.write(file, "\ncad_secr\u00e9t".getBytes("ISO-8859-1"));
+    assertThatThrownBy(() -> Settings.token("file:" + file))
+        .hasMessageStartingWith(file + ", line 2: expected UTF-8")
+        .hasMessageNotContaining("cad_secr");
   }
 }

@@ -98,6 +98,7 @@
     <resources.plugin.version>3.5.0</resources.plugin.version>
     <clean.plugin.version>3.5.0</clean.plugin.version>
     <install.plugin.version>3.2.0</install.plugin.version>
+    <shade.plugin.version>3.6.2</shade.plugin.version>
     <dependency.plugin.version>3.11.0</dependency.plugin.version>
     <assembly.plugin.version>3.8.0</assembly.plugin.version>
     <enforcer.plugin.version>3.8.0</enforcer.plugin.version>

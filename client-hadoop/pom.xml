@@ -7,13 +7,15 @@
     <version>0.6.0</version>
   </parent>
   <artifactId>cadastre-client-hadoop</artifactId>
-  <description>cadastre:// for Hadoop, Spark and Hive: one jar that brings no library and needs none of ours</description>
+  <description>cadastre:// for Hadoop, Spark and Hive: one jar that needs only Hadoop</description>
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <!-- The oldest supported Hadoop does not run on Java 25, so scripts/test runs these tests on Java 17. -->
     <maven.compiler.testRelease>17</maven.compiler.testRelease>
   </properties>
   <dependencies>
+    <!-- Optional, because the jar contains them. They must run on Java 8, which Jackson 3 does not. -->
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version><optional>true</optional></dependency>
     <!-- Provided: the engine has its own. -->
     <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-api</artifactId><version>${hadoop.oldest.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-runtime</artifactId><version>${hadoop.oldest.version}</version><scope>test</scope></dependency>
@@ -46,15 +48,44 @@
           <execution><id>default-compile</id><configuration><release>8</release><compilerArgs combine.children="append"><arg>-Xlint:-options</arg></compilerArgs></configuration></execution>
         </executions>
       </plugin>
-      <!-- tests/hadoop runs this test with the newest Hadoop. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
+          <!-- Otherwise the next plugin would take its own last output for its input. -->
+          <execution><id>default-jar</id><configuration><forceCreation>true</forceCreation></configuration></execution>
+          <!-- tests/hadoop runs this test with the newest Hadoop. -->
           <execution>
             <id>tests</id>
             <goals><goal>test-jar</goal></goals>
             <configuration><includes><include>io/cadastre/hadoop/stack/**</include></includes></configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- Engines have their own versions of these libraries, so the jar has them under other names, and registers none of their services. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-shade-plugin</artifactId>
+        <version>${shade.plugin.version}</version>
+        <executions>
+          <execution>
+            <goals><goal>shade</goal></goals>
+            <configuration>
+              <createDependencyReducedPom>false</createDependencyReducedPom>
+              <minimizeJar>true</minimizeJar>
+              <relocations>
+                <relocation><pattern>com.fasterxml.jackson</pattern><shadedPattern>io.cadastre.hadoop.shaded.jackson</shadedPattern></relocation>
+              </relocations>
+              <filters>
+                <filter>
+                  <artifact>com.fasterxml.jackson.core:*</artifact>
+                  <excludes><exclude>META-INF/MANIFEST.MF</exclude><exclude>META-INF/services/**</exclude><exclude>META-INF/versions/**</exclude></excludes>
+                </filter>
+              </filters>
+              <transformers>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer"><resource>META-INF/NOTICE</resource></transformer>
+              </transformers>
+            </configuration>
           </execution>
         </executions>
       </plugin>

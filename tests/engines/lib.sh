@@ -22,7 +22,7 @@ build_engines() { # profile
 s3a_class_path() { tr : '\n' <<<"$ENGINES_CLASS_PATH" | grep -E '/(hadoop-aws|software/amazon|org/reactivestreams|org/wildfly)' | paste -sd :; }
 
 # Runs Java with the engines on the class path, and with the packages open that spark-submit opens.
-java_with_engines() { # the Hadoop client's jar or classes, arguments of java...
+java_with_engines() { # the Hadoop client's jar, arguments of java...
   local client=$1 package opens=()
   shift
   for package in java.lang java.lang.invoke java.lang.reflect java.io java.net java.nio java.util java.util.concurrent \

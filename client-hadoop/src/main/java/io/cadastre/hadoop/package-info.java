@@ -8,8 +8,8 @@
  * release. From the top layer down, they are {@code commit}, {@code write}, {@code read}, {@code
  * stack}, {@code namespace}, {@code store}, {@code http} and {@code config}.
  *
- * <p>The client needs only Java 8 and Hadoop. It imports no other Cadastre module and bundles no
- * library, because an engine brings its own. Invariant: a truncated response is never presented as
+ * <p>The client needs only Java 8 and Hadoop. It imports no other Cadastre module. Its jar has
+ * its libraries under {@code shaded}, because an engine brings other versions. Invariant: a truncated response is never presented as
  * complete.
  */
 package io.cadastre.hadoop;

@@ -66,6 +66,8 @@
     <hadoop.oldest.version>3.3.4</hadoop.oldest.version>
     <!-- What Hadoop's own tests were built with. -->
     <hadoop.assertj.version>3.12.2</hadoop.assertj.version>
+    <!-- Only for the Hadoop jar. The AWS SDK chooses its own version. -->
+    <httpcore.version>5.5.1</httpcore.version>
     <commons-cli.version>1.11.0</commons-cli.version>
     <commons-io.version>2.22.0</commons-io.version>
     <commons-text.version>1.15.0</commons-text.version>

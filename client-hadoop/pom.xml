@@ -16,6 +16,7 @@
   <dependencies>
     <!-- Optional, because the jar contains them. They must run on Java 8, which Jackson 3 does not. -->
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version><optional>true</optional></dependency>
+    <dependency><groupId>org.apache.httpcomponents.core5</groupId><artifactId>httpcore5</artifactId><version>${httpcore.version}</version><optional>true</optional></dependency>
     <!-- Provided: the engine has its own. -->
     <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-api</artifactId><version>${hadoop.oldest.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-runtime</artifactId><version>${hadoop.oldest.version}</version><scope>test</scope></dependency>
@@ -75,11 +76,17 @@
               <minimizeJar>true</minimizeJar>
               <relocations>
                 <relocation><pattern>com.fasterxml.jackson</pattern><shadedPattern>io.cadastre.hadoop.shaded.jackson</shadedPattern></relocation>
+                <relocation><pattern>org.apache.hc</pattern><shadedPattern>io.cadastre.hadoop.shaded.hc</shadedPattern></relocation>
               </relocations>
               <filters>
                 <filter>
                   <artifact>com.fasterxml.jackson.core:*</artifact>
                   <excludes><exclude>META-INF/MANIFEST.MF</exclude><exclude>META-INF/services/**</exclude><exclude>META-INF/versions/**</exclude></excludes>
+                </filter>
+                <!-- Jackson has the same LICENSE. -->
+                <filter>
+                  <artifact>org.apache.httpcomponents.core5:*</artifact>
+                  <excludes><exclude>META-INF/MANIFEST.MF</exclude><exclude>META-INF/DEPENDENCIES</exclude><exclude>META-INF/LICENSE</exclude></excludes>
                 </filter>
               </filters>
               <transformers>

@@ -12,7 +12,7 @@
   <dependencies>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${hadoop.assertj.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-client-hadoop</artifactId><scope>test</scope></dependency>
-    <!-- A build that stops before `package` gets the client's classes without the libraries of its jar. -->
+    <!-- A build that stops before `package` gets the client's classes without the libraries of its jar. The AWS SDK brings HttpCore. -->
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-server</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-server</artifactId><type>test-jar</type><scope>test</scope></dependency>

@@ -1,65 +1,70 @@
 package io.cadastre.hadoop.http;
 
 import io.cadastre.hadoop.config.Address;
-import java.io.BufferedInputStream;
-import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.nio.charset.CodingErrorAction;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
+import org.apache.hc.core5.http.ClassicHttpRequest;
+import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.HttpException;
+import org.apache.hc.core5.http.HttpStatus;
+import org.apache.hc.core5.http.config.Http1Config;
+import org.apache.hc.core5.http.impl.io.DefaultBHttpClientConnection;
+import org.apache.hc.core5.http.message.MessageSupport;
+import org.apache.hc.core5.util.Timeout;
 
-/** A direct TCP connection to a master, with TLS if its URL says so. For one thread at a time. */
-final class Connection {
+/** HttpCore's HTTP/1.1 on a direct connection to a master. For one thread at a time. */
+final class Connection extends DefaultBHttpClientConnection {
   static final int CONNECT_MILLIS = 5_000;
 
   /** Longer than a connect: many threads of a cold JVM may start their handshakes together. */
   private static final int HANDSHAKE_MILLIS = 15_000;
 
-  private static final int BUFFER_BYTES = 16 << 10;
-  private static final int MAX_LINE_CHARACTERS = 64 << 10;
+  private static final Http1Config LIMITS =
+      Http1Config.custom()
+          .setBufferSize(16 << 10)
+          .setMaxLineLength(64 << 10)
+          .setMaxHeaderCount(200)
+          .build();
 
-  private final Socket tcp;
-  private final InputStream in;
-  private final OutputStream out;
+  private final Socket tcp = new Socket(Proxy.NO_PROXY);
 
   /** When it was last returned to its {@link ConnectionPool}, which guards this field. */
   long idleSinceNanos;
-
-  private Connection(Socket tcp, Socket top) throws IOException {
-    this.tcp = tcp;
-    this.in = new BufferedInputStream(top.getInputStream(), BUFFER_BYTES);
-    this.out = top.getOutputStream();
-  }
 
   /**
    * Connects to a master.
    *
    * @param tls null for plain HTTP
    */
-  static Connection open(Address master, SSLSocketFactory tls, int timeoutMillis)
-      throws IOException {
-    Socket tcp = new Socket(Proxy.NO_PROXY);
+  Connection(Address master, SSLSocketFactory tls, int timeoutMillis) throws IOException {
+    // Masters read headers as UTF-8.
+    super(
+        LIMITS,
+        null,
+        StandardCharsets.UTF_8.newEncoder().onMalformedInput(CodingErrorAction.REPLACE));
     try {
       tcp.connect(new InetSocketAddress(master.host(), master.port()), CONNECT_MILLIS);
       tcp.setTcpNoDelay(true);
       tcp.setSoTimeout(Math.min(timeoutMillis, HANDSHAKE_MILLIS));
-      Socket top = tls == null ? tcp : handshake(tls, tcp, master.host(), master.port());
-      return new Connection(tcp, top);
+      bind(tls == null ? tcp : handshake(tls, master));
     } catch (IOException | RuntimeException e) {
-      tcp.close();
+      close();
       throw e;
     }
   }
 
-  private static Socket handshake(SSLSocketFactory tls, Socket tcp, String host, int port)
-      throws IOException {
-    SSLSocket socket = (SSLSocket) tls.createSocket(tcp, host, port, true);
+  private Socket handshake(SSLSocketFactory tls, Address master) throws IOException {
+    SSLSocket socket = (SSLSocket) tls.createSocket(tcp, master.host(), master.port(), true);
     SSLParameters parameters = socket.getSSLParameters();
     // Without this, a certificate of the CA for any other host would be accepted.
     parameters.setEndpointIdentificationAlgorithm("HTTPS");
@@ -68,59 +73,64 @@ final class Connection {
     return socket;
   }
 
-  void write(byte[] request) throws IOException {
-    out.write(request);
-    out.flush();
-  }
-
-  /**
-   * Waits for the first byte of a response, and leaves it unread.
-   *
-   * @return the byte; -1 if none has arrived in time
-   * @throws EOFException if the other side has closed the connection
-   */
-  int peek(int millis) throws IOException {
-    setTimeout(millis);
-    in.mark(1);
-    int first;
+  /** Implements {@link Endpoint#send}. After an exception, the connection is closed. */
+  ClassicHttpResponse exchange(
+      ClassicHttpRequest request, int timeoutMillis, int silenceMillis, BooleanSupplier works)
+      throws IOException {
     try {
-      first = in.read();
-    } catch (SocketTimeoutException e) {
-      return -1;
+      tcp.setSoTimeout(timeoutMillis);
+      sendRequestHeader(request);
+      sendRequestEntity(request);
+      flush();
+      awaitResponse(timeoutMillis, silenceMillis, works);
+      ClassicHttpResponse response;
+      do {
+        response = receiveResponseHeader();
+      } while (response.getCode() < HttpStatus.SC_OK); // An interim response of a proxy.
+      if (MessageSupport.canResponseHaveBody(request.getMethod(), response)) {
+        receiveResponseEntity(response);
+      }
+      return response;
+    } catch (HttpException e) {
+      close();
+      throw (IOException) Response.notHttp().initCause(e);
+    } catch (IOException | RuntimeException e) {
+      close();
+      throw e;
     }
-    if (first < 0) {
-      throw new EOFException("the connection was closed without a response");
-    }
-    in.reset();
-    return first;
   }
 
-  /** Limits the wait of each later read. */
-  void setTimeout(int millis) throws IOException {
-    tcp.setSoTimeout(millis);
-  }
-
-  int read(byte[] buffer, int offset, int length) throws IOException {
-    return in.read(buffer, offset, length);
-  }
-
-  /** A line of the protocol, without its line break. */
-  String readLine() throws IOException {
-    StringBuilder line = new StringBuilder(64);
-    for (int next = in.read(); next != '\n'; next = in.read()) {
-      if (next < 0) {
-        throw Response.truncated();
-      } else if (line.length() == MAX_LINE_CHARACTERS) {
-        throw Response.notHttp();
-      } else if (next != '\r') {
-        line.append((char) next);
+  private void awaitResponse(int timeoutMillis, int silenceMillis, BooleanSupplier works)
+      throws IOException {
+    long start = System.nanoTime();
+    boolean silent = isSilentFor(Math.min(silenceMillis, timeoutMillis));
+    while (silent) {
+      long left = timeoutMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
+      if (left <= 0) {
+        throw new SocketTimeoutException("no response within " + timeoutMillis + " ms");
+      }
+      boolean wait = works.getAsBoolean();
+      // The response may have arrived during the check.
+      silent = isSilentFor(wait ? Math.min(silenceMillis, left) : 1);
+      if (silent && !wait) {
+        throw HealthCheck.failure();
       }
     }
-    return line.toString();
+  }
+
+  /** Unlike {@link #isDataAvailable}, does not take a closed connection for a silent one. */
+  private boolean isSilentFor(long millis) throws IOException {
+    try {
+      awaitInput(Timeout.ofMilliseconds(millis));
+      return false;
+    } catch (SocketTimeoutException e) {
+      return true;
+    }
   }
 
   /** Skips TLS's closing alert, which can block on a master that has stopped reading. */
-  void close() {
+  @Override
+  public void close() {
     try {
       tcp.close();
     } catch (IOException e) {

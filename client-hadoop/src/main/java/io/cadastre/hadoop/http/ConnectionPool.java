@@ -14,6 +14,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLSocketFactory;
+import org.apache.hc.core5.http.ClassicHttpResponse;
 
 /**
  * Sends requests to one master over direct connections, and keeps the idle ones. Thread-safe.
@@ -85,7 +86,7 @@ final class ConnectionPool {
         closeIdle(0);
       }
     }
-    Connection fresh = Connection.open(master, tls, timeoutMillis);
+    Connection fresh = new Connection(master, tls, timeoutMillis);
     return exchange(fresh, request, timeoutMillis, silenceMillis, works);
   }
 
@@ -96,32 +97,10 @@ final class ConnectionPool {
       int silenceMillis,
       BooleanSupplier works)
       throws IOException {
-    try {
-      request.markWritten();
-      connection.write(request.encodeFor(master));
-      long start = System.nanoTime();
-      int first = connection.peek(Math.min(silenceMillis, timeoutMillis));
-      while (first < 0) {
-        long left = timeoutMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
-        if (left <= 0) {
-          throw new SocketTimeoutException("no response within " + timeoutMillis + " ms");
-        }
-        boolean wait = works.getAsBoolean();
-        // The response may have arrived during the check.
-        first = connection.peek(wait ? (int) Math.min(silenceMillis, left) : 1);
-        if (first < 0 && !wait) {
-          throw HealthCheck.failure();
-        }
-      }
-      if (first != 'H') {
-        throw Response.notHttp();
-      }
-      connection.setTimeout(timeoutMillis);
-      return new SocketResponse(connection, this::keep);
-    } catch (IOException | RuntimeException e) {
-      connection.close();
-      throw e;
-    }
+    request.markWritten();
+    ClassicHttpResponse response =
+        connection.exchange(request.messageFor(master), timeoutMillis, silenceMillis, works);
+    return new SocketResponse(response, connection, this::keep);
   }
 
   private synchronized Connection takeIdle() {

@@ -1,9 +1,11 @@
 package io.cadastre.hadoop.http;
 
 import io.cadastre.hadoop.config.Address;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Map;
+import org.apache.hc.core5.http.ClassicHttpRequest;
+import org.apache.hc.core5.http.HttpHeaders;
+import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
+import org.apache.hc.core5.http.message.BasicClassicHttpRequest;
 
 /** An HTTP request that can be sent to any master, any number of times. */
 final class Request {
@@ -53,34 +55,28 @@ final class Request {
     written = true;
   }
 
-  /** Refuses a header value that would add another header. */
+  /** Refuses a header value that would add another header, or that HttpCore would alter. */
   void checkHeaders() {
     headers.forEach((name, value) -> {
-      if (value.indexOf('\n') >= 0 || value.indexOf('\r') >= 0) {
+      if (value.chars().anyMatch(c -> c >= '\n' && c <= '\r')) {
         throw new IllegalArgumentException(
             "The value for the header " + name + " contains a line break");
       }
     });
   }
 
-  /** The bytes for a connection to this master, to be sent in one write. */
-  byte[] encodeFor(Address master) {
-    StringBuilder head = new StringBuilder(512).append(body == null ? "GET " : "POST ");
-    head.append(master.prefix())
-        .append(target)
-        .append(" HTTP/1.1\r\nHost: ")
-        .append(master.authority());
-    head.append("\r\nUser-Agent: ").append(USER_AGENT).append("\r\n");
-    headers.forEach((name, value) -> head.append(name).append(": ").append(value).append("\r\n"));
-    if (body != null) {
-      head.append("Content-Length: ").append(body.length).append("\r\n");
+  ClassicHttpRequest messageFor(Address master) {
+    // The constructors with fewer arguments would parse the target again.
+    ClassicHttpRequest message =
+        new BasicClassicHttpRequest(
+            isChange() ? "POST" : "GET", null, null, master.prefix() + target);
+    message.addHeader(HttpHeaders.HOST, master.authority());
+    message.addHeader(HttpHeaders.USER_AGENT, USER_AGENT);
+    headers.forEach(message::addHeader);
+    if (isChange()) {
+      message.addHeader(HttpHeaders.CONTENT_LENGTH, body.length);
+      message.setEntity(new ByteArrayEntity(body, null));
     }
-    byte[] bytes = head.append("\r\n").toString().getBytes(StandardCharsets.UTF_8);
-    if (body == null) {
-      return bytes;
-    }
-    byte[] whole = Arrays.copyOf(bytes, bytes.length + body.length);
-    System.arraycopy(body, 0, whole, bytes.length, body.length);
-    return whole;
+    return message;
   }
 }

@@ -142,6 +142,14 @@ class ConnectionsTest {
   }
 
   @Test
+  void aServerThatSpeaksAnotherProtocolIsReported() throws IOException {
+    try (SocketServer other = new SocketServer(request -> "\0\0\22\4" + HANG_UP)) {
+      assertThatThrownBy(() -> other.fileSystem().exists(TABLE))
+          .hasMessageContaining("does not speak HTTP");
+    }
+  }
+
+  @Test
   void fileSystemsShareATlsConnectionAndCheckTheHostName() throws Exception {
     try (SocketServer master = SocketServer.withTls(ConnectionsTest::respond)) {
       Configuration configuration = configuration(master.address());
@@ -180,10 +188,12 @@ class ConnectionsTest {
   void aSettingCannotAddAHeader() throws IOException {
     try (SocketServer master = new SocketServer(ConnectionsTest::respond)) {
       Configuration configuration = configuration(master.address());
-      configuration.set(Settings.SYNC_INTERVAL, "0\nCadastre-User: admin");
+      for (String lineBreak : List.of("\n", "\r", "\f")) {
+        configuration.set(Settings.SYNC_INTERVAL, "0" + lineBreak + "Cadastre-User: admin");
 
-      assertThatThrownBy(() -> fileSystem(configuration).exists(TABLE))
-          .hasMessage("The value for the header Cadastre-Sync-Interval contains a line break");
+        assertThatThrownBy(() -> fileSystem(configuration).exists(TABLE))
+            .hasMessage("The value for the header Cadastre-Sync-Interval contains a line break");
+      }
     }
   }
 }

@@ -116,8 +116,8 @@ public final class CadastreFileSystem extends FileSystem {
         new Stores(
             configuration,
             user,
-            new BucketSettings(
-                configuration, Settings.takesS3FromMount(settings), cluster::mounts));
+            new BucketSettings(configuration, Settings.takesS3FromMount(settings), cluster::mounts),
+            CadastreFileSystem.class);
     side = new ClusterSide(cluster, stores);
     RoutineCheck ofJvm = RoutineCheck.ofJvm(configuration.getClassLoader());
     routineCheck = Settings.checksCopies(settings) ? ofJvm : RoutineCheck.OFF;

@@ -6,10 +6,11 @@
  *
  * <p>Only this package is API. Its subpackages are the implementation, and can change in any
  * release. From the top layer down, they are {@code commit}, {@code write}, {@code read}, {@code
- * stack}, {@code namespace}, {@code store}, {@code http} and {@code config}.
+ * namespace}, {@code stack}, {@code store}, {@code http} and {@code config}. No layer imports a
+ * higher one or this package.
  *
- * <p>The client needs only Java 8 and Hadoop. It imports no other Cadastre module. Its jar has
- * its libraries under {@code shaded}, because an engine brings other versions. Invariant: a truncated response is never presented as
- * complete.
+ * <p>The client needs only Java 8 and Hadoop. It imports no other Cadastre module. Its jar has its
+ * libraries under {@code shaded}, because an engine brings other versions. Invariant: a truncated
+ * response is never presented as complete.
  */
 package io.cadastre.hadoop;

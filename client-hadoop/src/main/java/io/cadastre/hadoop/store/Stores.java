@@ -1,6 +1,5 @@
 package io.cadastre.hadoop.store;
 
-import io.cadastre.hadoop.CadastreFileSystem;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
@@ -33,13 +32,22 @@ public final class Stores implements Closeable {
   private final Configuration configuration;
   private final UserGroupInformation user;
   private final BucketSettings buckets;
+  private final Class<? extends FileSystem> client;
 
   /** Those that Hadoop does not cache, by scheme and authority. Nobody else closes them. */
   private final Map<String, FileSystem> uncached = new HashMap<>();
 
   private volatile boolean verifiesChecksums = true;
 
-  public Stores(Configuration configuration, UserGroupInformation user, BucketSettings buckets) {
+  /**
+   * @param client this client's own file system, which would call itself if it were a store's
+   */
+  public Stores(
+      Configuration configuration,
+      UserGroupInformation user,
+      BucketSettings buckets,
+      Class<? extends FileSystem> client) {
+    this.client = client;
     this.buckets = buckets;
     this.configuration = configuration;
     this.user = user;
@@ -139,7 +147,7 @@ public final class Stores implements Closeable {
               ? get(uri, () -> FileSystem.get(uri, configuration))
               : getOnce("", uri, completed);
       FileSystem inner = unwrapped(found);
-      if (inner instanceof CadastreFileSystem) {
+      if (client.isInstance(inner)) {
         throw new IOException(
             "fs."
                 + uri.getScheme()

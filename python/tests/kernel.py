@@ -31,7 +31,7 @@ def set_acl(path: str, kind: str, group: int = 0) -> None:
 
 
 def _on_nfs4_server(path: str) -> str:
-    """Under scripts/with-nfs. An NFSv4 client cannot set POSIX ACLs, but the server translates those on its disk."""
+    """Under scripts/lib/with-nfs. An NFSv4 client cannot set POSIX ACLs, but the server translates those on its disk."""
     if not os.environ.get("CADASTRE_TEST_NFS_VERSION", "").startswith("4"):
         return path
     return path.replace(os.environ["CADASTRE_TEST_NFS"], os.environ["CADASTRE_TEST_NFS_DISK"], 1)

@@ -139,6 +139,24 @@ def test_a_close_during_a_failure_keeps_the_old_file_and_warns(
     assert "/old was not written, because it was closed during the handling of ZeroDivisionError" in caplog.text
 
 
+@pytest.mark.parametrize("failure", [ValueError, KeyboardInterrupt])
+def test_a_handler_that_closes_its_files_does_not_succeed_or_publish_any(
+        fs: CadastreFileSystem, local: Place, failure: type[BaseException]) -> None:
+    fill(fs, local, "a", "b")
+    files = [fs.open(f"{local.path}/{name}", "wb") for name in "ab"]
+    with pytest.raises(failure):
+        try:
+            files[0].write(b"half")
+            files[1].write(b"half")
+            raise failure
+        except failure:
+            files[0].close()
+            files[1].close()
+    files.clear()
+    gc.collect()
+    assert files_in(fs, local) == {"a": "a", "b": "b"}
+
+
 def finish_generator(fs: CadastreFileSystem, path: str) -> None:
     def sink() -> Generator[None, None, None]:
         with fs.open(path, "w") as file:

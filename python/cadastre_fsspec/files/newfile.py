@@ -4,6 +4,7 @@ import errno
 import io
 import logging
 import sys
+import threading
 import weakref
 from contextlib import suppress
 from typing import Any, Callable, Optional
@@ -25,10 +26,11 @@ class _Upload:
         self._autocommit = autocommit
         self._path = draft.destination
         self.ending = Ending()
+        self.thread = threading.get_ident()
         self.settled = False
         self._discarded = False
         self.wanted = False  # Whether to publish the file if it is never closed.
-        self.interrupted = False  # Whether the last bytes came during a failure. Some writers complete their format then.
+        self.interrupted = False  # Whether it has met a failure since its last normal write, such as that of a wrapper.
 
     def close(self, failure_of_block: Optional[BaseException]) -> None:
         if self.settled:
@@ -115,7 +117,7 @@ class _Upload:
         """Programs rely on files that they never close, as DuckDB does for compressed output."""
         try:
             if self.interrupted and not self.settled:
-                _LOG.warning("%s was not written, because it was left open after a write during an exception", self._path)
+                _LOG.warning("%s was not written, because it was left open after an exception", self._path)
             elif self.wanted and self._autocommit:
                 self.close(None)
             self.discard()
@@ -124,7 +126,7 @@ class _Upload:
 
 
 def _report_discarded(failure: BaseException, path: str, ended_block: bool) -> None:
-    """Raises only in place of an exception that looks like a success. Any other one must reach the program's handlers."""
+    """Replaces only an exception that looks like a success. Any other one must reach the program's handlers."""
     message = (f"{path} was not written, because it was closed during the handling of {type(failure).__name__}, and may be "
                "incomplete. If it is complete, close it before that exception or after its handler")
     if isinstance(failure, SystemExit) and failure.code in (None, 0):
@@ -175,9 +177,18 @@ class NewFile(io.BufferedIOBase):
         return int(self._upload.out.tell())
 
     def close(self) -> None:
-        if not self.closed:
-            super().close()
-            self._upload.close(self.failure)
+        """If the write has failed, raises its exception again, so that a handler cannot take the close for a success."""
+        if self.closed:
+            return
+        super().close()
+        failure = None if self.failure or self._upload.settled else self._upload.ending.failure()
+        if failure is not None:
+            # The program may not get to close its other files now.
+            for other in list(_uploads.values()):
+                other.interrupted |= other.thread == threading.get_ident() and other.ending.failure() is not None
+        self._upload.close(self.failure)
+        if failure is not None:
+            raise failure
 
     def mark_deleted(self) -> None:
         """The program has deleted the path, as DuckDB does after a failure. Only `close` can still publish the file."""

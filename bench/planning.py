@@ -1,4 +1,4 @@
-"""Measures how long clients take to list a partitioned table of `scripts/lake`, and what that costs.
+"""Measures how long clients take to list a partitioned table of `scripts/lib/lake`, and what that costs.
 
 A client is a process that prints `ready`. Then it reads lines of `CALL TABLE SYNC_INTERVAL_MILLIS`, and prints the number of
 files that it found for each. The calls are `table` (one recursive listing), `partitions` (a listing of each partition, by 64

@@ -37,7 +37,7 @@
           <execution><id>test</id><phase>test</phase><goals><goal>test</goal></goals></execution>
         </executions>
       </plugin>
-      <!-- What scripts/jepsen puts on the class path beside the installation. -->
+      <!-- What scripts/lib/jepsen puts on the class path beside the installation. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>

@@ -1,5 +1,5 @@
 /*
- * A model of the rules in sync-rules.md, for the model checker Spin. scripts/check-sync-model verifies each scenario, and then
+ * A model of the rules in sync-rules.md, for the model checker Spin. scripts/lib/check-sync-model verifies each scenario, and then
  * requires a counterexample without each rule. It reads both lists from the tables below.
  *
  *   scenario     what happens                                          property

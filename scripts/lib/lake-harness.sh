@@ -1,4 +1,4 @@
-# Shared by the checks and measurements that load the bucket of scripts/lake; source it. Unlike those of `local start`, its masters
+# Shared by the checks and measurements that load the bucket of scripts/lib/lake; source it. Unlike those of `local start`, its masters
 # have the default settings.
 source "$(dirname "${BASH_SOURCE[0]}")/harness.sh"
 export AWS_EC2_METADATA_DISABLED=true
@@ -33,9 +33,9 @@ lake_arguments() { # files, files with --small, arguments...
 }
 
 # Serves a bucket of $FILES files, in place of the previous one.
-start_lake() { # options of `scripts/lake serve`...
+start_lake() { # options of `scripts/lib/lake serve`...
   [ -z "$LAKE_PID" ] || stop "$LAKE_PID"
-  "$ROOT/scripts/lake" serve --port $((PORT + 50)) --files "$FILES" "$@" >/dev/null &
+  "$ROOT/scripts/lib/lake" serve --port $((PORT + 50)) --files "$FILES" "$@" >/dev/null &
   LAKE_PID=$!
   disown
   eventually runs_and "$LAKE_PID" lake_counter requests >/dev/null
@@ -49,9 +49,9 @@ mount_lake() { # path
 }
 
 # Whether a listing of the mount has exactly the bucket's paths and sizes, and `fs count` has the totals of that listing.
-equals_lake() { # path, shape options of `scripts/lake`...
+equals_lake() { # path, shape options of `scripts/lib/lake`...
   local listed counted
-  listed=$("$ROOT/scripts/lake" compare --masters "$CADASTRE_MASTERS" --files "$FILES" "$@") || return 1
+  listed=$("$ROOT/scripts/lib/lake" compare --masters "$CADASTRE_MASTERS" --files "$FILES" "$@") || return 1
   counted=$(cadastre fs count "$1" | awk '{print $1, $2, $3}')
   [ "$listed" = "$counted" ] || { echo "The listing has $listed, but fs count has $counted" >&2; return 1; }
 }

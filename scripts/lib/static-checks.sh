@@ -58,8 +58,8 @@ check_examples() {
   sed -i 's:/opt/cadastre/bin/cadastre:/bin/true:' "$unit"/*
   if has_tool systemd; then systemd-analyze verify "$unit"/*; fi
   rm -r "$unit"
-  if python=$(python_with yaml); then "$python" scripts/strict-yaml examples/{kubernetes,backup-copy}/*.yaml; fi
-  if has_tool helm; then scripts/test-chart; fi
+  if python=$(python_with yaml); then "$python" scripts/lib/strict-yaml examples/{kubernetes,backup-copy}/*.yaml; fi
+  if has_tool helm; then scripts/lib/test-chart; fi
   if has_tool prometheus; then
     promtool check config --syntax-only examples/monitoring/prometheus*.yml
     promtool test rules examples/monitoring/alerts-test.yml
@@ -68,7 +68,7 @@ check_examples() {
 
 # The model of the sync rules. Spin translates it to C.
 check_sync_model() {
-  if has_tool spin && has_tool gcc && has_tool libc6-dev; then scripts/check-sync-model; fi
+  if has_tool spin && has_tool gcc && has_tool libc6-dev; then scripts/lib/check-sync-model; fi
 }
 
 run_static_checks() {

@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  Real engines, for `scripts/test-engines` and `scripts/bench spark-planning`. This is not a module of the main build, which therefore
+  Real engines, for `scripts/lib/test-engines` and `scripts/bench spark-planning`. This is not a module of the main build, which therefore
   never downloads them. It has no parent, so that Spark keeps the library versions that it ships with.
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">

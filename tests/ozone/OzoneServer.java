@@ -17,7 +17,7 @@ import org.apache.hadoop.ozone.s3.OzoneConfigurationHolder;
 import org.apache.hadoop.security.Groups;
 
 /**
- * Apache Ozone in one process, for scripts/with-ozone: a manager, one data node, and the S3
+ * Apache Ozone in one process, for scripts/lib/with-ozone: a manager, one data node, and the S3
  * gateway, which accepts any key. Its arguments are the ports of the gateway and of a small admin
  * interface.
  *
@@ -66,7 +66,7 @@ public final class OzoneServer {
   private static void requireOnlyLoopback() throws IOException {
     for (NetworkInterface device : Collections.list(NetworkInterface.getNetworkInterfaces())) {
       if (!device.isLoopback()) {
-        throw new IOException(device.getName() + " is not loopback; use scripts/with-ozone");
+        throw new IOException(device.getName() + " is not loopback; use scripts/lib/with-ozone");
       }
     }
   }

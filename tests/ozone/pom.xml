@@ -5,7 +5,7 @@
   <artifactId>cadastre-tests-ozone</artifactId>
   <version>1</version>
   <packaging>pom</packaging>
-  <description>The jars of Apache Ozone that scripts/test-stores downloads. Outside the main build; not shipped.</description>
+  <description>The jars of Apache Ozone that scripts/lib/test-stores downloads. Outside the main build; not shipped.</description>
   <properties>
     <ozone.version>2.2.0</ozone.version>
   </properties>

@@ -18,7 +18,7 @@ from s3_place import S3Place
 
 
 def s3_options(store_url: str) -> dict[str, object]:
-    """The options of s3fs for the bucket of this URL. scripts/test-engines describes TEST_BUCKETS."""
+    """The options of s3fs for the bucket of this URL. scripts/lib/test-engines describes TEST_BUCKETS."""
     for bucket, endpoint, *encryption in map(str.split, os.environ["TEST_BUCKETS"].splitlines()):
         if store_url.startswith(f"s3a://{bucket}/"):
             return {"endpoint_url": endpoint, "use_listings_cache": False,

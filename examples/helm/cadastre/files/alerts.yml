@@ -1,4 +1,4 @@
-# Copied from examples/monitoring/alerts.yml by scripts/generate-manifests.
+# Copied from examples/monitoring/alerts.yml by scripts/lib/generate-manifests.
 groups:
   - name: cadastre-members
     rules:

@@ -1,5 +1,5 @@
 (ns td.cli
-  "The command line: `scripts/jepsen help` prints what it takes."
+  "The command line: `scripts/lib/jepsen help` prints what it takes."
   (:require [clojure.java.io :as io]
             [clojure.pprint :as pprint]
             [clojure.string :as str]
@@ -22,15 +22,15 @@
            (java.time.format DateTimeFormatter)))
 
 (def ^:private usage
-  "scripts/jepsen run [OPTIONS]            one workload under faults
-scripts/jepsen proof NAME [--small]     leader-kills, power-cut, leader-pauses, linearizable-reads, members, rolling-restart,
+  "scripts/lib/jepsen run [OPTIONS]            one workload under faults
+scripts/lib/jepsen proof NAME [--small]     leader-kills, power-cut, leader-pauses, linearizable-reads, members, rolling-restart,
                                         feed, late-delivery or outside-writer with --runs N and --seconds N, or upgrade
                                         or migration with --release DIR, the installation of an earlier release
-scripts/jepsen --own-network proof partial-failures     see `scripts/check --help partial-failures`
+scripts/lib/jepsen --own-network proof partial-failures     see `scripts/check --help partial-failures`
 
   --workload W     mixed, register, set, http, or anywhere: reads at random masters, with --concurrency 40 (mixed)
   --fault F        none, kill-leader, kill-all, pause-leader, pause-follower, power-cut, transfer, late-delivery,
-                   cut-off or cut-off-clients (kill-leader); the last two by `scripts/jepsen --own-network run ...`, as root.
+                   cut-off or cut-off-clients (kill-leader); the last two by `scripts/lib/jepsen --own-network run ...`, as root.
                    Several, separated by commas, take turns; late-delivery lasts throughout and needs --workload http
   --times N        faults (5)
   --rate N         operations per second, about (400)

@@ -1,5 +1,5 @@
 (ns td.installation
-  "The class path and the class archive of masters. scripts/jepsen names the installation's lib directory in the property
+  "The class path and the class archive of masters. scripts/lib/jepsen names the installation's lib directory in the property
   td.libraries, unless it runs a release, whose classes may have other names. Without it, masters get the harness's class path."
   (:require [clojure.string :as str])
   (:import (clojure.lang Reflector)

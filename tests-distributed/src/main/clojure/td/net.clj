@@ -3,7 +3,7 @@
 
   Each is a network namespace with one address; a bridge joins them and the harness. A sender that is told a hardware address
   of the receiver that nobody has sends into the void: in one direction, without a word to anyone, on open connections too.
-  The harness's own network is the run's alone (`scripts/jepsen --own-network`), so that nobody else is met or cut off, and all
+  The harness's own network is the run's alone (`scripts/lib/jepsen --own-network`), so that nobody else is met or cut off, and all
   of it is gone with the last process, however that ends.
 
   Proxies between the masters would not do. All masters know each other by the same addresses, those in the Raft configuration,
@@ -78,7 +78,7 @@
   "Why networks cannot be cut here, or nil if they can."
   []
   (if-not (Boolean/getBoolean "td.own.network")
-    "it needs a network of its own: scripts/jepsen --own-network, as root and with iproute2"
+    "it needs a network of its own: scripts/lib/jepsen --own-network, as root and with iproute2"
     (let [place {:place 1 :network (File/createTempFile "td-" ".network")}]
       (try
         (make! [place])

@@ -44,7 +44,7 @@ def encode_acl(entries: List[str]) -> bytes:
 
 
 def on_server(path: str) -> str:
-    """Under scripts/with-nfs, the entry on the server's disk. An NFSv4 client can neither read nor set POSIX ACLs."""
+    """Under scripts/lib/with-nfs, the entry on the server's disk. An NFSv4 client can neither read nor set POSIX ACLs."""
     mount = os.environ.get("CADASTRE_TEST_NFS")
     return os.path.abspath(path).replace(mount, os.environ["CADASTRE_TEST_NFS_DISK"], 1) if mount else path
 

@@ -15,9 +15,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 
-/** The command line of {@code scripts/lake}. */
+/** The command line of {@code scripts/lib/lake}. */
 @Command(
-    name = "scripts/lake",
+    name = "scripts/lib/lake",
     description = "A read-only S3 bucket whose keys are computed, so that it can have any size.",
     showDefaultValues = true,
     scope = ScopeType.INHERIT)

@@ -53,7 +53,7 @@ final class BareStores {
       settings.put("fs.s3a.secret.key", System.getenv("AWS_SECRET_ACCESS_KEY"));
       settings.put("fs.s3a.multipart.size", String.valueOf(PART_BYTES));
     }
-    // scripts/test-engines describes the variable.
+    // scripts/lib/test-engines describes the variable.
     for (String line : System.getenv("TEST_BUCKETS").lines().toList()) {
       String[] fields = line.split(" ");
       String prefix = "fs.s3a.bucket." + fields[0];
@@ -63,7 +63,7 @@ final class BareStores {
         settings.put(prefix + ".encryption.key", KMS_KEY);
       }
     }
-    // scripts/test-engines describes this variable too.
+    // scripts/lib/test-engines describes this variable too.
     for (String line : System.getenv().getOrDefault("TEST_ABFS", "").lines().toList()) {
       settings.put(line.split("=", 2)[0], line.split("=", 2)[1]);
     }

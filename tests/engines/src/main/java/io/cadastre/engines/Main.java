@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * The program of {@code scripts/test-engines}, which passes its choices as system properties. All
+ * The program of {@code scripts/lib/test-engines}, which passes its choices as system properties. All
  * Spark and Hadoop jobs run in this one JVM, and write scratch files to its working directory.
  */
 public final class Main {

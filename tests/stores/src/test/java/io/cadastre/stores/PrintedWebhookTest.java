@@ -26,7 +26,7 @@ import software.amazon.awssdk.services.s3.model.TopicConfiguration;
 
 /**
  * Runs a webhook's printed commands and those of the manual in a shell, on MinIO or Ceph. The suite
- * "webhook" of scripts/test-stores installs mc or aws, and names it in {@link #CLIENT}.
+ * "webhook" of scripts/lib/test-stores installs mc or aws, and names it in {@link #CLIENT}.
  */
 @EnabledIfSystemProperty(named = PrintedWebhookTest.CLIENT, matches = ".+")
 class PrintedWebhookTest {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The steps of a rename on NFS. Outside {@code scripts/with-nfs}, they run on a local disk. */
+/** The steps of a rename on NFS. Outside {@code scripts/lib/with-nfs}, they run on a local disk. */
 class OpenFileRenameTest {
   private static final String SILLY = ".nfs000000000000002a00000001";
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A read shows what another host has just changed on the NFS server, although the client has cached
- * the entries. Outside {@code scripts/with-nfs}, the tests run on a local disk.
+ * the entries. Outside {@code scripts/lib/with-nfs}, the tests run on a local disk.
  */
 class ServerChangesTest {
   @TempDir(factory = StoreDirectory.class)

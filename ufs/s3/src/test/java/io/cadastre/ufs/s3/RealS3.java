@@ -273,7 +273,7 @@ public enum RealS3 {
           shared
               ? SharedOzone.version()
               : launch(Tool.valueOf(name()).path(), port, adminPort, processes);
-      // For the table of scripts/test-stores.
+      // For the table of scripts/lib/test-stores.
       System.out.println("STARTED " + this + " " + version);
       return new RealS3Server(this, version, port, adminPort, processes);
     } catch (IOException e) {

@@ -6,7 +6,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The Apache Ozone that scripts/with-ozone runs for all tests of a command. It cannot be limited to
+ * The Apache Ozone that scripts/lib/with-ozone runs for all tests of a command. It cannot be limited to
  * loopback by its settings, so it shares a network namespace with the tests.
  */
 final class SharedOzone {
@@ -18,7 +18,7 @@ final class SharedOzone {
   static String version() throws IOException {
     String version = System.getenv("CADASTRE_TEST_OZONE");
     if (version == null) {
-      throw new IOException("run this test with scripts/with-ozone");
+      throw new IOException("run this test with scripts/lib/with-ozone");
     }
     return version;
   }

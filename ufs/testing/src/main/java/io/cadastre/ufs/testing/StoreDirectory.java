@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDirFactory;
 
 /**
  * Creates the temporary directory of a local store: on the NFS mount under {@code
- * scripts/with-nfs}, and otherwise in the usual place. Use it as {@code @TempDir(factory =
+ * scripts/lib/with-nfs}, and otherwise in the usual place. Use it as {@code @TempDir(factory =
  * StoreDirectory.class)}.
  */
 public final class StoreDirectory implements TempDirFactory {

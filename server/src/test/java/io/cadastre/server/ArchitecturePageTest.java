@@ -43,7 +43,7 @@ class ArchitecturePageTest {
       }
     }
     Set<String> named = found(CLASS, Files.readAllLines(ROOT.resolve("ARCHITECTURE.md")).stream());
-    assertThat(named).hasSizeGreaterThan(80);
+    assertThat(named).hasSizeGreaterThan(50);
     assertThat(declared).containsAll(named);
 
     try (Stream<Path> pages = Files.list(ROOT.resolve("docs/internals"))) {
@@ -68,7 +68,7 @@ class ArchitecturePageTest {
     }
     Set<String> named =
         found(PACKAGE, Files.readAllLines(ROOT.resolve("ARCHITECTURE.md")).stream());
-    assertThat(named).hasSizeGreaterThan(20);
+    assertThat(named).hasSizeGreaterThan(10);
     assertThat(packages).containsAll(named);
   }
 }

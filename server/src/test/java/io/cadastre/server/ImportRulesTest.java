@@ -17,6 +17,8 @@ import io.cadastre.core.api.GuardedChannel;
 import io.cadastre.journal.apply.AppliedView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Who may import whom, over all modules (core's inner rules are in its own ArchitectureTest). A
@@ -28,21 +30,31 @@ class ImportRulesTest {
   private static final List<List<String>> SERVER_LAYERS =
       List.of(
           List.of("bootstrap"),
-          List.of("rpc", "http", "checkpoint"),
-          List.of("diagnostics"),
-          List.of("top"),
-          List.of("call"),
-          List.of("activity"),
-          List.of("backup", "fitness", "upgrade"),
-          List.of("quorum"),
-          List.of("namespace", "crosscluster"),
-          List.of("replica", "balance"),
+          List.of("api"),
+          List.of("cluster"),
+          List.of("namespace"),
           List.of("sync"),
           List.of("transaction"),
-          List.of("effects"),
-          List.of("access"),
-          List.of("lock", "cache", "mount"),
-          List.of("admission"));
+          List.of("state"));
+
+  /** The same within each of those packages. */
+  private static final Map<String, List<List<String>>> INNER_LAYERS =
+      Map.of(
+          "api",
+          List.of(
+              List.of("rpc", "http", "checkpoint"),
+              List.of("diagnostics"),
+              List.of("top"),
+              List.of("call"),
+              List.of("activity")),
+          "cluster",
+          List.of(List.of("backup", "fitness", "upgrade"), List.of("quorum")),
+          "namespace",
+          List.of(List.of("crosscluster"), List.of("replica", "balance")),
+          "transaction",
+          List.of(List.of("effects"), List.of("access"), List.of("lock")),
+          "state",
+          List.of(List.of("cache", "mount"), List.of("admission")));
 
   private static final List<List<String>> SYNC_LAYERS =
       List.of(
@@ -113,6 +125,18 @@ class ImportRulesTest {
       }
       layer.forEach(name -> above.add(parent + "." + name + ".."));
     }
+  }
+
+  /** These subpackages are below all other classes of their package. */
+  private static void seesNoParent(JavaClasses classes, String name, String... subpackages) {
+    String parent = "io.cadastre.server." + name + ".";
+    DescribedPredicate<JavaClass> lower =
+        in(Stream.of(subpackages).map(one -> parent + one + "..").toArray(String[]::new));
+    noClasses()
+        .that(lower)
+        .should()
+        .dependOnClassesThat(in(parent + ".").and(DescribedPredicate.not(lower)))
+        .check(classes);
   }
 
   // Modules.
@@ -215,31 +239,35 @@ class ImportRulesTest {
   @ArchTest
   static void serverPackagesSeeOnlyWhatIsBelow(JavaClasses classes) {
     checkLayers(classes, "io.cadastre.server", SERVER_LAYERS);
+    INNER_LAYERS.forEach(
+        (name, layers) -> checkLayers(classes, "io.cadastre.server." + name, layers));
+    seesNoParent(classes, "namespace", "replica", "balance");
+    seesNoParent(classes, "transaction", "effects", "access", "lock");
   }
 
   @ArchTest
   static void httpPackagesSeeOnlyWhatIsBelow(JavaClasses classes) {
-    checkLayers(classes, "io.cadastre.server.http", HTTP_LAYERS);
+    checkLayers(classes, "io.cadastre.server.api.http", HTTP_LAYERS);
     noClasses()
-        .that(resideInAPackage("io.cadastre.server.http.*"))
+        .that(resideInAPackage("io.cadastre.server.api.http.*"))
         .should()
-        .dependOnClassesThat(resideInAPackage("io.cadastre.server.http"))
+        .dependOnClassesThat(resideInAPackage("io.cadastre.server.api.http"))
         .check(classes);
   }
 
   @ArchTest
   static final ArchRule NETTY =
-      onlyIn(List.of("io.cadastre.server.http.transport.."), "io.netty..");
+      onlyIn(List.of("io.cadastre.server.api.http.transport.."), "io.netty..");
 
   @ArchTest
   static final ArchRule HTTP_TRANSPORT =
-      seesOnly("io.cadastre.server.http.transport..", "io.cadastre.core..");
+      seesOnly("io.cadastre.server.api.http.transport..", "io.cadastre.core..");
 
   /** The protocols are independent of each other; what they share is in a lower layer. */
   @ArchTest
   static void onlyTheWiringImportsAProtocol(JavaClasses classes) {
     for (String name : List.of("rpc", "http", "checkpoint")) {
-      String protocol = "io.cadastre.server." + name + "..";
+      String protocol = "io.cadastre.server.api." + name + "..";
       onlyIn(List.of(protocol, "io.cadastre.server.bootstrap.."), protocol).check(classes);
     }
   }
@@ -283,6 +311,17 @@ class ImportRulesTest {
   static final ArchRule NO_CYCLES =
       slices().matching("io.cadastre.(*).(*)..").should().beFreeOfCycles();
 
+  @ArchTest
+  static void theGroupsOfTheServerHaveNoCycles(JavaClasses classes) {
+    for (String name : List.of("api", "cluster", "state")) {
+      slices()
+          .matching("io.cadastre.server." + name + ".(*)..")
+          .should()
+          .beFreeOfCycles()
+          .check(classes);
+    }
+  }
+
   // Libraries.
 
   @ArchTest
@@ -300,10 +339,10 @@ class ImportRulesTest {
           List.of(
               "io.cadastre.core.api..",
               "io.cadastre.client..",
-              "io.cadastre.server.rpc..",
-              "io.cadastre.server.checkpoint..",
-              "io.cadastre.server.backup..",
-              "io.cadastre.server.quorum.."),
+              "io.cadastre.server.api.rpc..",
+              "io.cadastre.server.api.checkpoint..",
+              "io.cadastre.server.cluster.backup..",
+              "io.cadastre.server.cluster.quorum.."),
           "io.grpc..");
 
   /** All other code sees only migrated states. */
@@ -312,7 +351,7 @@ class ImportRulesTest {
       noClasses()
           .that()
           .resideOutsideOfPackages(
-              "io.cadastre.journal.apply..", "io.cadastre.server.upgrade..", "..testing..")
+              "io.cadastre.journal.apply..", "io.cadastre.server.cluster.upgrade..", "..testing..")
           .should()
           .callMethod(AppliedView.class, "hasTotals");
 

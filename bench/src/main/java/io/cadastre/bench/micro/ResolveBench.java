@@ -1,8 +1,8 @@
 package io.cadastre.bench.micro;
 
 import io.cadastre.core.path.NamespacePath;
-import io.cadastre.server.access.Resolution;
 import io.cadastre.server.transaction.Operation;
+import io.cadastre.server.transaction.access.Resolution;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

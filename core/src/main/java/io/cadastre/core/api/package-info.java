@@ -4,7 +4,7 @@
  * io.cadastre.core.api.StatusMapper} first, which has the only mapping table.
  *
  * <p>Imports protobuf, gRPC and {@code core.error}; imported by {@code client} and {@code
- * server.rpc}.
+ * server.api.rpc}.
  *
  * <p>Invariant: a {@link io.cadastre.core.error.MetadataException} keeps its code, message and
  * context over the wire, whether it is sent as a message or as a gRPC status.

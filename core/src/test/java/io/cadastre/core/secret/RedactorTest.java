@@ -48,7 +48,7 @@ class RedactorTest {
   @ValueSource(
       strings = {
         "2026-11-21T10:15:30.123Z m1 user=alice op=create_token path=/a result=OK auth=token:abcd1234",
-        "\tat io.cadastre.server.rpc.TokenCalls.check(TokenCalls.java:42)",
+        "\tat io.cadastre.server.api.rpc.TokenCalls.check(TokenCalls.java:42)",
         "org.apache.hadoop.InvalidTokenException: the lease has expired",
         "s3.secret.key=file:/etc/cadastre/secret",
         "s3.secret.key=env:S3_SECRET",

@@ -4,10 +4,10 @@ import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.time.TimeSource;
-import io.cadastre.server.balance.ClusterCounts;
-import io.cadastre.server.balance.LocalCounts;
-import io.cadastre.server.balance.Window;
-import io.cadastre.server.rpc.TopLinks;
+import io.cadastre.server.api.rpc.TopLinks;
+import io.cadastre.server.namespace.balance.ClusterCounts;
+import io.cadastre.server.namespace.balance.LocalCounts;
+import io.cadastre.server.namespace.balance.Window;
 
 /** Wires the counts behind the mounts' balances. */
 record BalanceParts(LocalCounts own, ClusterCounts all) {

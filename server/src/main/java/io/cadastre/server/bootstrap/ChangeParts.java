@@ -2,12 +2,12 @@ package io.cadastre.server.bootstrap;
 
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
-import io.cadastre.server.access.PathResolver;
-import io.cadastre.server.cache.DirectoryCache;
+import io.cadastre.server.state.cache.DirectoryCache;
 import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.server.transaction.ReadGate;
 import io.cadastre.server.transaction.StoreChangeRunner;
 import io.cadastre.server.transaction.Transactions;
+import io.cadastre.server.transaction.access.PathResolver;
 
 /** The road of every change: finding paths, letting reads pass, and transactions. */
 record ChangeParts(PathResolver resolver, ReadGate gate, Transactions transactions) {

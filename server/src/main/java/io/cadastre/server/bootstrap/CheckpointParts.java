@@ -8,10 +8,10 @@ import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.journal.snapshot.CheckpointFiles;
 import io.cadastre.journal.snapshot.CheckpointSource;
 import io.cadastre.journal.snapshot.TransferRate;
-import io.cadastre.server.checkpoint.CheckpointFetch;
-import io.cadastre.server.checkpoint.CheckpointGrpcService;
-import io.cadastre.server.quorum.Dialer;
-import io.cadastre.server.quorum.DiskWatch;
+import io.cadastre.server.api.checkpoint.CheckpointFetch;
+import io.cadastre.server.api.checkpoint.CheckpointGrpcService;
+import io.cadastre.server.cluster.quorum.Dialer;
+import io.cadastre.server.cluster.quorum.DiskWatch;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -6,15 +6,15 @@ import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.ApplyEngine;
-import io.cadastre.server.call.AuditLog;
-import io.cadastre.server.crosscluster.ChangeSource;
-import io.cadastre.server.crosscluster.ClusterCommands;
-import io.cadastre.server.crosscluster.ClusterRegistryUpdater;
-import io.cadastre.server.crosscluster.Following;
-import io.cadastre.server.quorum.Dialer;
-import io.cadastre.server.quorum.MasterRole;
-import io.cadastre.server.rpc.ClusterGrpcService;
-import io.cadastre.server.rpc.ClusterLinks;
+import io.cadastre.server.api.call.AuditLog;
+import io.cadastre.server.api.rpc.ClusterGrpcService;
+import io.cadastre.server.api.rpc.ClusterLinks;
+import io.cadastre.server.cluster.quorum.Dialer;
+import io.cadastre.server.cluster.quorum.MasterRole;
+import io.cadastre.server.namespace.crosscluster.ChangeSource;
+import io.cadastre.server.namespace.crosscluster.ClusterCommands;
+import io.cadastre.server.namespace.crosscluster.ClusterRegistryUpdater;
+import io.cadastre.server.namespace.crosscluster.Following;
 
 /** Clusters that share stores: what this one tells the others, and how it follows them. */
 record ClusterParts(

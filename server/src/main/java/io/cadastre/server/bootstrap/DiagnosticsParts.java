@@ -10,11 +10,11 @@ import io.cadastre.core.version.Build;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.journal.raft.Membership;
-import io.cadastre.server.call.AuditLog;
-import io.cadastre.server.call.CallerResolver;
-import io.cadastre.server.diagnostics.DiagnosticThreads;
-import io.cadastre.server.diagnostics.Diagnostics;
-import io.cadastre.server.rpc.DiagnosticsGrpcService;
+import io.cadastre.server.api.call.AuditLog;
+import io.cadastre.server.api.call.CallerResolver;
+import io.cadastre.server.api.diagnostics.DiagnosticThreads;
+import io.cadastre.server.api.diagnostics.Diagnostics;
+import io.cadastre.server.api.rpc.DiagnosticsGrpcService;
 import java.util.List;
 
 /** Wires the service behind `config show`, `log-level` and `debug bundle`. */

@@ -3,9 +3,9 @@ package io.cadastre.server.bootstrap;
 import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.version.Build;
-import io.cadastre.server.http.Health;
-import io.cadastre.server.http.HealthSource;
-import io.cadastre.server.quorum.WarningCode;
+import io.cadastre.server.api.http.Health;
+import io.cadastre.server.api.http.HealthSource;
+import io.cadastre.server.cluster.quorum.WarningCode;
 import java.util.Collections;
 import java.util.concurrent.TimeUnit;
 

@@ -1,7 +1,7 @@
 package io.cadastre.server.bootstrap;
 
 import io.cadastre.core.thread.Threads;
-import io.cadastre.server.admission.FairExecutor;
+import io.cadastre.server.state.admission.FairExecutor;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;

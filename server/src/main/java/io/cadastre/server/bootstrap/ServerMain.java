@@ -13,7 +13,7 @@ import io.cadastre.core.net.HostLookups;
 import io.cadastre.core.thread.Threads;
 import io.cadastre.journal.raft.storage.StorageDirectory;
 import io.cadastre.journal.store.StoreException;
-import io.cadastre.server.call.AuditLog;
+import io.cadastre.server.api.call.AuditLog;
 import java.io.UncheckedIOException;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;

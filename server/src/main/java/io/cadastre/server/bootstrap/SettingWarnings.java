@@ -4,9 +4,9 @@ import io.cadastre.core.config.Authentication;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.ConfigScope;
 import io.cadastre.core.config.Configuration;
-import io.cadastre.server.call.Impersonators;
-import io.cadastre.server.quorum.HealthWarning;
-import io.cadastre.server.quorum.WarningCode;
+import io.cadastre.server.api.call.Impersonators;
+import io.cadastre.server.cluster.quorum.HealthWarning;
+import io.cadastre.server.cluster.quorum.WarningCode;
 import java.util.ArrayList;
 import java.util.List;
 

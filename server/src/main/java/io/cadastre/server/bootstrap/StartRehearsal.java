@@ -5,7 +5,7 @@ import io.cadastre.core.config.ConfigScope;
 import io.cadastre.core.config.ConfigurationLoader;
 import io.cadastre.core.net.FreePorts;
 import io.cadastre.journal.raft.storage.NodeIdentity;
-import io.cadastre.server.rpc.RehearsalCalls;
+import io.cadastre.server.api.rpc.RehearsalCalls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;

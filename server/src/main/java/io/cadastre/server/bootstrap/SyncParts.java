@@ -8,7 +8,7 @@ import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.time.TimeSource;
 import io.cadastre.journal.raft.Journal;
-import io.cadastre.server.balance.WasteWatch;
+import io.cadastre.server.namespace.balance.WasteWatch;
 import io.cadastre.server.namespace.upkeep.TreeChanger;
 import io.cadastre.server.sync.event.Webhooks;
 import io.cadastre.server.sync.pool.ListingsAhead;

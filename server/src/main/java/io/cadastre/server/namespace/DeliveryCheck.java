@@ -10,7 +10,7 @@ import io.cadastre.journal.record.proto.StoreChanged;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
-import io.cadastre.server.mount.WebhookSecrets;
+import io.cadastre.server.state.mount.WebhookSecrets;
 import io.cadastre.server.sync.event.EventStanding;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.ufs.spi.CheckRun;

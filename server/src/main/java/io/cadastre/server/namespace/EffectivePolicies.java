@@ -12,7 +12,7 @@ import io.cadastre.core.config.Configuration;
 import io.cadastre.core.mount.PolicyTable;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.server.mount.MountFreshness;
+import io.cadastre.server.state.mount.MountFreshness;
 import java.util.Map;
 
 /** What is set on paths, and what is in force there and why. */

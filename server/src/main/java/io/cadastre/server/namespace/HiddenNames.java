@@ -8,9 +8,9 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
-import io.cadastre.server.access.Caller;
-import io.cadastre.server.access.Permissions;
 import io.cadastre.server.namespace.listing.ReadableTotals;
+import io.cadastre.server.transaction.access.Caller;
+import io.cadastre.server.transaction.access.Permissions;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -9,7 +9,7 @@ import io.cadastre.core.mount.MountPoint;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.PutEventSource;
 import io.cadastre.journal.record.proto.PutMount;
-import io.cadastre.server.mount.InactiveMounts;
+import io.cadastre.server.state.mount.InactiveMounts;
 import io.cadastre.server.sync.event.EventStanding;
 import io.cadastre.ufs.spi.SecretOptions;
 import io.cadastre.ufs.spi.StorePlace;

@@ -4,14 +4,14 @@ import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.CallResponse;
 import io.cadastre.core.api.proto.ListRequest;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.server.access.Caller;
 import io.cadastre.server.namespace.listing.Listing;
 import io.cadastre.server.namespace.operation.OperationFactory;
-import io.cadastre.server.replica.ReplicaReads;
+import io.cadastre.server.namespace.replica.ReplicaReads;
 import io.cadastre.server.sync.event.Webhooks;
 import io.cadastre.server.sync.service.SyncService;
 import io.cadastre.server.sync.task.SyncOverview;
 import io.cadastre.server.transaction.Transactions;
+import io.cadastre.server.transaction.access.Caller;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

@@ -11,14 +11,14 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.server.effects.WriteLeases;
-import io.cadastre.server.mount.MountFreshness;
-import io.cadastre.server.mount.NameStates;
+import io.cadastre.server.state.mount.MountFreshness;
+import io.cadastre.server.state.mount.NameStates;
 import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.Read;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.freshness.SyncRules;
 import io.cadastre.server.transaction.MetadataExceptions;
+import io.cadastre.server.transaction.effects.WriteLeases;
 
 /**
  * The sync of a status whose caller is about to read the file from its store. On an exact path, the

@@ -15,9 +15,9 @@ import io.cadastre.journal.store.DirectoryRow;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
-import io.cadastre.server.access.Caller;
-import io.cadastre.server.access.Permissions;
 import io.cadastre.server.namespace.listing.ReadableTotals;
+import io.cadastre.server.transaction.access.Caller;
+import io.cadastre.server.transaction.access.Permissions;
 import java.util.ArrayDeque;
 import java.util.Optional;
 

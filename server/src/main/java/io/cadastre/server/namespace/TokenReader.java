@@ -3,8 +3,8 @@ package io.cadastre.server.namespace;
 import io.cadastre.core.api.proto.TokenList;
 import io.cadastre.core.token.KnownToken;
 import io.cadastre.core.token.TokenTable;
-import io.cadastre.server.access.Caller;
 import io.cadastre.server.namespace.operation.RevokeTokenOperation;
+import io.cadastre.server.transaction.access.Caller;
 
 /** Tokens as callers see them: without their digests. Stateless. */
 final class TokenReader {

@@ -8,7 +8,7 @@
  * <ol>
  *   <li>{@code task} and {@code event}: the leader's background work
  *   <li>{@code service}: the entry points for reads and changes
- *   <li>{@code trigger}: the other sources of runs
+ *   <li>{@code trigger}: the other sources of runs; {@code keys}: a bucket's mount in key order
  *   <li>{@code queue}: starts runs, and shares them between callers
  *   <li>{@code engine}: drives one run on its threads
  *   <li>{@code plan}: chooses lookups, directory listings or key ranges
@@ -18,6 +18,8 @@
  *   <li>{@code source} sends listing requests, and {@code compare} decides about one entry
  *   <li>{@code run}: the settings, target and progress that all stages share
  *   <li>{@code freshness}: decides whether a path is due
+ *   <li>{@code pool} and {@code buffer}: the threads and bounded queues of a run; {@code table}:
+ *       the accesses to table formats that always sync
  * </ol>
  *
  * <p>Invariants: a sync never undoes a change that was made while it ran, and it never treats a

@@ -3,7 +3,7 @@ package io.cadastre.server.transaction;
 import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.server.lock.LockRequest;
+import io.cadastre.server.transaction.lock.LockRequest;
 import java.util.List;
 
 /**

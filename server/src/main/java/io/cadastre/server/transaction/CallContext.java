@@ -1,7 +1,7 @@
 package io.cadastre.server.transaction;
 
 import io.cadastre.core.api.proto.OperationId;
-import io.cadastre.server.access.Caller;
+import io.cadastre.server.transaction.access.Caller;
 
 /**
  * One call on its way.

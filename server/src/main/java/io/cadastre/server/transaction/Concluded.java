@@ -3,8 +3,8 @@ package io.cadastre.server.transaction;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.JournalRecord;
-import io.cadastre.server.effects.Conclusion;
-import io.cadastre.server.effects.Effects;
+import io.cadastre.server.transaction.effects.Conclusion;
+import io.cadastre.server.transaction.effects.Effects;
 import java.util.List;
 
 /**

@@ -3,7 +3,7 @@ package io.cadastre.server.transaction;
 import io.cadastre.core.api.ErrorInfos;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.server.admission.User;
+import io.cadastre.server.state.admission.User;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;

@@ -11,7 +11,7 @@ import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.journal.record.proto.PlannedOperation;
 import io.cadastre.journal.record.proto.ReserveInodeIds;
-import io.cadastre.server.effects.Effects;
+import io.cadastre.server.transaction.effects.Effects;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package io.cadastre.server.transaction;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.cadastre.core.path.NamespacePath;
-import io.cadastre.server.effects.ObjectChanges;
+import io.cadastre.server.transaction.effects.ObjectChanges;
 import java.util.List;
 import java.util.Map;
 

@@ -5,7 +5,7 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.raft.JournalWriter;
 import io.cadastre.journal.record.proto.PlannedOperation;
-import io.cadastre.server.lock.LockedPaths;
+import io.cadastre.server.transaction.lock.LockedPaths;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

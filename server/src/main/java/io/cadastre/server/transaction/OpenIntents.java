@@ -10,7 +10,7 @@ import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
-import io.cadastre.server.lock.LockRequest;
+import io.cadastre.server.transaction.lock.LockRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

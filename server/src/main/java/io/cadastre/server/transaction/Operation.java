@@ -2,8 +2,8 @@ package io.cadastre.server.transaction;
 
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.server.access.Caller;
-import io.cadastre.server.lock.LockRequest;
+import io.cadastre.server.transaction.access.Caller;
+import io.cadastre.server.transaction.lock.LockRequest;
 import java.util.List;
 
 /**

@@ -2,9 +2,9 @@ package io.cadastre.server.transaction;
 
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.server.access.Caller;
-import io.cadastre.server.access.PathResolver;
-import io.cadastre.server.access.Resolution;
+import io.cadastre.server.transaction.access.Caller;
+import io.cadastre.server.transaction.access.PathResolver;
+import io.cadastre.server.transaction.access.Resolution;
 
 /**
  * What an operation plans with: the newest published state, read after all its locks were taken;

@@ -6,8 +6,8 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.journal.record.proto.IntentProgress;
 import io.cadastre.journal.record.proto.OpenIntent;
-import io.cadastre.server.effects.IntentKind;
-import io.cadastre.server.lock.LockRequest;
+import io.cadastre.server.transaction.effects.IntentKind;
+import io.cadastre.server.transaction.lock.LockRequest;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 

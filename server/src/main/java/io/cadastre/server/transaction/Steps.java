@@ -3,8 +3,8 @@ package io.cadastre.server.transaction;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.journal.record.proto.IntentProgress;
 import io.cadastre.journal.record.proto.JournalRecord;
-import io.cadastre.server.effects.Conclusion;
-import io.cadastre.server.effects.Discovery;
+import io.cadastre.server.transaction.effects.Conclusion;
+import io.cadastre.server.transaction.effects.Discovery;
 import java.util.List;
 
 /**

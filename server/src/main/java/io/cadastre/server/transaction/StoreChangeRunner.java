@@ -1,7 +1,7 @@
 package io.cadastre.server.transaction;
 
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.server.lock.LockedPaths;
+import io.cadastre.server.transaction.lock.LockedPaths;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

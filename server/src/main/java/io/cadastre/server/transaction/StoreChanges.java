@@ -1,6 +1,6 @@
 package io.cadastre.server.transaction;
 
-import io.cadastre.server.lock.LockedPaths;
+import io.cadastre.server.transaction.lock.LockedPaths;
 import java.util.concurrent.CompletableFuture;
 
 /** Carries changes through to a store, under intents. */

@@ -1,7 +1,7 @@
 package io.cadastre.server.transaction;
 
-import io.cadastre.server.effects.Conclusion;
-import io.cadastre.server.effects.Ending;
+import io.cadastre.server.transaction.effects.Conclusion;
+import io.cadastre.server.transaction.effects.Ending;
 
 /** Only reads a store, so it needs no intent, and a failure leaves nothing to settle. */
 public non-sealed interface StoreRead extends StoreChange {

@@ -1,7 +1,7 @@
 package io.cadastre.server.transaction;
 
 import io.cadastre.journal.record.proto.OpenIntent;
-import io.cadastre.server.effects.Conclusion;
+import io.cadastre.server.transaction.effects.Conclusion;
 import java.util.Optional;
 
 /** Changes a store, after its intent was journaled and the leader's lease was found valid. */

@@ -8,7 +8,7 @@ import io.cadastre.core.logging.Logs;
 import io.cadastre.core.testing.Needs;
 import io.cadastre.core.testing.Tool;
 import io.cadastre.core.testing.Waits;
-import io.cadastre.server.call.AuditLog;
+import io.cadastre.server.api.call.AuditLog;
 import io.cadastre.server.testing.TestMaster;
 import java.io.BufferedReader;
 import java.io.FileReader;

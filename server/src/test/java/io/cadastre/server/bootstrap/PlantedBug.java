@@ -1,10 +1,10 @@
 package io.cadastre.server.bootstrap;
 
 import io.cadastre.journal.apply.TermFence;
-import io.cadastre.server.cache.CheckedBlocks;
-import io.cadastre.server.cache.DirectoryCache;
-import io.cadastre.server.cache.LateInsertions;
-import io.cadastre.server.lock.ImpatientLocks;
+import io.cadastre.server.state.cache.CheckedBlocks;
+import io.cadastre.server.state.cache.DirectoryCache;
+import io.cadastre.server.state.cache.LateInsertions;
+import io.cadastre.server.transaction.lock.ImpatientLocks;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;

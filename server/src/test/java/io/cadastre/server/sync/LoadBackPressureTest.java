@@ -2,7 +2,7 @@ package io.cadastre.server.sync;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cadastre.server.admission.BackPressure;
+import io.cadastre.server.state.admission.BackPressure;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;

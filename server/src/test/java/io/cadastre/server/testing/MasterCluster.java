@@ -14,7 +14,7 @@ import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.server.bootstrap.InProcessMaster;
 import io.cadastre.server.bootstrap.PlantedBug;
 import io.cadastre.server.bootstrap.TestHost;
-import io.cadastre.server.upgrade.Migration;
+import io.cadastre.server.cluster.upgrade.Migration;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

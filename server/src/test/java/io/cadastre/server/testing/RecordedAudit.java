@@ -1,6 +1,6 @@
 package io.cadastre.server.testing;
 
-import io.cadastre.server.call.AuditLog;
+import io.cadastre.server.api.call.AuditLog;
 import java.io.StringWriter;
 import java.util.List;
 import org.apache.logging.log4j.Level;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.testing.Waits;
-import io.cadastre.server.lock.LockedPaths;
+import io.cadastre.server.transaction.lock.LockedPaths;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

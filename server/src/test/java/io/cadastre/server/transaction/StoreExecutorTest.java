@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.server.admission.User;
+import io.cadastre.server.state.admission.User;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

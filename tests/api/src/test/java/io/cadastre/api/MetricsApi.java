@@ -3,7 +3,7 @@ package io.cadastre.api;
 import com.codahale.metrics.Gauge;
 import io.cadastre.core.metrics.MetricName;
 import io.cadastre.core.metrics.Metrics;
-import io.cadastre.server.http.HttpEndpoint;
+import io.cadastre.server.api.http.HttpEndpoint;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;

@@ -18,7 +18,7 @@ import io.cadastre.core.json.ErrorJson;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.json.JsonReader;
 import io.cadastre.core.version.Build;
-import io.cadastre.server.http.request.HttpStatus;
+import io.cadastre.server.api.http.request.HttpStatus;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;

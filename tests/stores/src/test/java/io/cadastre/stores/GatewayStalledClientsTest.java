@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.cadastre.core.memory.MemoryBound;
 import io.cadastre.core.memory.MemoryBudget;
 import io.cadastre.gateway.Gateway;
-import io.cadastre.server.http.transport.RawClient;
+import io.cadastre.server.api.http.transport.RawClient;
 import io.cadastre.server.testing.Series;
 import io.cadastre.ufs.s3.MemoryBucket;
 import io.cadastre.ufs.s3.MemoryS3;

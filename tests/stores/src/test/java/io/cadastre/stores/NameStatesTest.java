@@ -21,7 +21,7 @@ import io.cadastre.core.api.proto.KeyPage;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.testing.Checkout;
-import io.cadastre.server.mount.NameState;
+import io.cadastre.server.state.mount.NameState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;

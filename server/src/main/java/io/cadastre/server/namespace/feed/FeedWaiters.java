@@ -10,7 +10,7 @@ import io.cadastre.journal.record.proto.FeedChangeRow;
 import io.cadastre.journal.record.proto.FeedRow;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.journal.store.SyncRow;
-import io.cadastre.server.replica.ReplicaReads;
+import io.cadastre.server.namespace.replica.ReplicaReads;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -5,10 +5,10 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.server.access.Caller;
-import io.cadastre.server.access.PathResolver;
-import io.cadastre.server.access.Permissions;
-import io.cadastre.server.access.Resolution;
+import io.cadastre.server.transaction.access.Caller;
+import io.cadastre.server.transaction.access.PathResolver;
+import io.cadastre.server.transaction.access.Permissions;
+import io.cadastre.server.transaction.access.Resolution;
 import java.util.function.Supplier;
 
 /**

@@ -21,7 +21,7 @@ import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.TotalsRow;
-import io.cadastre.server.balance.ServedReads;
+import io.cadastre.server.namespace.balance.ServedReads;
 import java.io.ByteArrayOutputStream;
 import java.util.Optional;
 import java.util.function.Function;

@@ -7,8 +7,8 @@ import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.TotalsRow;
-import io.cadastre.server.access.Caller;
-import io.cadastre.server.access.Permissions;
+import io.cadastre.server.transaction.access.Caller;
+import io.cadastre.server.transaction.access.Permissions;
 import java.util.Optional;
 
 /**

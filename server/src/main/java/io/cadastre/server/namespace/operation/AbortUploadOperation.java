@@ -6,17 +6,17 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.JournalRecord;
-import io.cadastre.server.access.Caller;
-import io.cadastre.server.access.Permissions;
-import io.cadastre.server.access.Resolution;
-import io.cadastre.server.cache.DirectoryEntry;
-import io.cadastre.server.effects.LeaseWriters;
-import io.cadastre.server.effects.WriteLeases;
-import io.cadastre.server.lock.LockRequest;
+import io.cadastre.server.state.cache.DirectoryEntry;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.Plan;
 import io.cadastre.server.transaction.PlanContext;
+import io.cadastre.server.transaction.access.Caller;
+import io.cadastre.server.transaction.access.Permissions;
+import io.cadastre.server.transaction.access.Resolution;
+import io.cadastre.server.transaction.effects.LeaseWriters;
+import io.cadastre.server.transaction.effects.WriteLeases;
+import io.cadastre.server.transaction.lock.LockRequest;
 import java.util.List;
 
 /**

@@ -8,16 +8,16 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.PutKeyLease;
-import io.cadastre.server.access.Caller;
-import io.cadastre.server.access.PathResolver;
-import io.cadastre.server.effects.KeyLeases;
-import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.sync.keys.KeyAccess;
 import io.cadastre.server.sync.keys.KeyPath;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.Plan;
 import io.cadastre.server.transaction.PlanContext;
+import io.cadastre.server.transaction.access.Caller;
+import io.cadastre.server.transaction.access.PathResolver;
+import io.cadastre.server.transaction.effects.KeyLeases;
+import io.cadastre.server.transaction.lock.LockRequest;
 import java.util.List;
 
 /**

@@ -10,12 +10,12 @@ import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.IntentProgress;
 import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.journal.record.proto.UpdateIntent;
-import io.cadastre.server.effects.IntentKind;
-import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.transaction.OpenIntents;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.Plan;
 import io.cadastre.server.transaction.PlanContext;
+import io.cadastre.server.transaction.effects.IntentKind;
+import io.cadastre.server.transaction.lock.LockRequest;
 import java.util.List;
 
 /**

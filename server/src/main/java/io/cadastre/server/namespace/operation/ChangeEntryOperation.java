@@ -8,12 +8,12 @@ import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.TreeChange;
-import io.cadastre.server.access.Caller;
-import io.cadastre.server.access.Resolution;
-import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.Plan;
 import io.cadastre.server.transaction.PlanContext;
+import io.cadastre.server.transaction.access.Caller;
+import io.cadastre.server.transaction.access.Resolution;
+import io.cadastre.server.transaction.lock.LockRequest;
 import java.util.List;
 
 /**

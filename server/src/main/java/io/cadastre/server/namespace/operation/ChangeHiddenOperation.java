@@ -13,13 +13,13 @@ import io.cadastre.journal.raft.JournalWriter;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.TreeChange;
-import io.cadastre.server.access.Permissions;
-import io.cadastre.server.access.Resolution;
-import io.cadastre.server.lock.LockRequest;
-import io.cadastre.server.mount.NameStates;
+import io.cadastre.server.state.mount.NameStates;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.Plan;
 import io.cadastre.server.transaction.PlanContext;
+import io.cadastre.server.transaction.access.Permissions;
+import io.cadastre.server.transaction.access.Resolution;
+import io.cadastre.server.transaction.lock.LockRequest;
 import java.util.ArrayList;
 import java.util.List;
 

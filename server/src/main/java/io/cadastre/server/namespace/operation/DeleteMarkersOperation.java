@@ -3,13 +3,13 @@ package io.cadastre.server.namespace.operation;
 import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.server.access.Caller;
-import io.cadastre.server.lock.LockRequest;
-import io.cadastre.server.mount.ImpliedDirectories;
+import io.cadastre.server.state.mount.ImpliedDirectories;
 import io.cadastre.server.transaction.KnownMarkers;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.Plan;
 import io.cadastre.server.transaction.PlanContext;
+import io.cadastre.server.transaction.access.Caller;
+import io.cadastre.server.transaction.lock.LockRequest;
 import java.util.List;
 
 /**

@@ -8,7 +8,7 @@ import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.server.access.PathResolver;
+import io.cadastre.server.transaction.access.PathResolver;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;

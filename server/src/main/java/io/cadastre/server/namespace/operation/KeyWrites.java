@@ -9,13 +9,13 @@ import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.JournalRecord;
-import io.cadastre.server.access.PathLists;
-import io.cadastre.server.access.PathResolver;
-import io.cadastre.server.effects.KeyLeases;
-import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.sync.keys.KeyPath;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.Plan;
+import io.cadastre.server.transaction.access.PathLists;
+import io.cadastre.server.transaction.access.PathResolver;
+import io.cadastre.server.transaction.effects.KeyLeases;
+import io.cadastre.server.transaction.lock.LockRequest;
 import java.util.List;
 
 /** Creates the operation for each step of {@link WriteKeys}, and holds what the steps share. */

@@ -5,7 +5,7 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.mount.MountOption;
-import io.cadastre.server.access.Resolution;
+import io.cadastre.server.transaction.access.Resolution;
 import io.cadastre.ufs.spi.UfsSettings;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.ArrayList;

@@ -5,9 +5,9 @@ import io.cadastre.core.inode.InodeAcls;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
-import io.cadastre.server.access.Resolution;
-import io.cadastre.server.mount.StoreRows;
+import io.cadastre.server.state.mount.StoreRows;
 import io.cadastre.server.transaction.PlanContext;
+import io.cadastre.server.transaction.access.Resolution;
 import io.cadastre.ufs.spi.UfsStatus;
 
 /**

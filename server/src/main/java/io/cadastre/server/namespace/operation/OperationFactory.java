@@ -2,11 +2,11 @@ package io.cadastre.server.namespace.operation;
 
 import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.server.access.PathResolver;
-import io.cadastre.server.mount.MountFreshness;
-import io.cadastre.server.mount.MountedFileSystems;
-import io.cadastre.server.mount.SyncSources;
+import io.cadastre.server.state.mount.MountFreshness;
+import io.cadastre.server.state.mount.MountedFileSystems;
+import io.cadastre.server.state.mount.SyncSources;
 import io.cadastre.server.transaction.Operation;
+import io.cadastre.server.transaction.access.PathResolver;
 
 /** Creates the operation for one kind of mutation. {@code CallSpecs} declares one for each kind. */
 @FunctionalInterface

@@ -4,9 +4,9 @@ import io.cadastre.core.api.proto.Delete;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.path.NamespacePath;
-import io.cadastre.server.access.Caller;
-import io.cadastre.server.access.Permissions;
 import io.cadastre.server.transaction.PlanContext;
+import io.cadastre.server.transaction.access.Caller;
+import io.cadastre.server.transaction.access.Permissions;
 
 /**
  * What a recursive delete requires inside its subtree, as in HDFS and for `rm -r`: the caller may

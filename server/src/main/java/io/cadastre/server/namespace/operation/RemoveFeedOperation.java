@@ -8,11 +8,11 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.FeedRows;
 import io.cadastre.journal.record.proto.PutFeed;
-import io.cadastre.server.access.Permissions;
-import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.Plan;
 import io.cadastre.server.transaction.PlanContext;
+import io.cadastre.server.transaction.access.Permissions;
+import io.cadastre.server.transaction.lock.LockRequest;
 import java.util.List;
 
 /** Removes a feed with its changes. All of its positions expire. */

@@ -4,7 +4,7 @@ import io.cadastre.core.inode.Acl;
 import io.cadastre.core.inode.InodeAcls;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
-import io.cadastre.server.access.Resolution;
+import io.cadastre.server.transaction.access.Resolution;
 import io.cadastre.ufs.spi.PermissionRules;
 import io.cadastre.ufs.spi.UfsAttributes;
 

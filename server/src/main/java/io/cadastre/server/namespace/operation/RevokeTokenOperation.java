@@ -9,11 +9,11 @@ import io.cadastre.core.token.KnownToken;
 import io.cadastre.core.token.TokenTable;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.TokenRows;
-import io.cadastre.server.access.Caller;
-import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.Plan;
 import io.cadastre.server.transaction.PlanContext;
+import io.cadastre.server.transaction.access.Caller;
+import io.cadastre.server.transaction.lock.LockRequest;
 import java.util.List;
 
 /** Revokes a token. Only its owner and superusers may do that. */

@@ -11,10 +11,10 @@ import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.journal.store.TotalsRow;
-import io.cadastre.server.access.Permissions;
-import io.cadastre.server.access.Resolution;
 import io.cadastre.server.transaction.Inspection;
 import io.cadastre.server.transaction.Leadership;
+import io.cadastre.server.transaction.access.Permissions;
+import io.cadastre.server.transaction.access.Resolution;
 import java.util.ArrayDeque;
 import java.util.Deque;
 

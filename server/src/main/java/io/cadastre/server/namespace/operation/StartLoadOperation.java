@@ -9,11 +9,11 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.PutTask;
-import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.sync.task.TaskRows;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.Plan;
 import io.cadastre.server.transaction.PlanContext;
+import io.cadastre.server.transaction.lock.LockRequest;
 import java.util.List;
 
 /**

@@ -12,12 +12,12 @@ import io.cadastre.core.shell.ShellWords;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.PutTask;
-import io.cadastre.server.access.Permissions;
-import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.sync.task.TaskRows;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.Plan;
 import io.cadastre.server.transaction.PlanContext;
+import io.cadastre.server.transaction.access.Permissions;
+import io.cadastre.server.transaction.lock.LockRequest;
 import java.util.List;
 import java.util.Optional;
 

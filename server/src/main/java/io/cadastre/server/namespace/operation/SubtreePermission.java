@@ -4,10 +4,10 @@ import io.cadastre.core.api.proto.Delete;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.HiddenRows;
-import io.cadastre.server.access.Permissions;
-import io.cadastre.server.access.Resolution;
 import io.cadastre.server.transaction.Inspection;
 import io.cadastre.server.transaction.PlanContext;
+import io.cadastre.server.transaction.access.Permissions;
+import io.cadastre.server.transaction.access.Resolution;
 import java.util.Optional;
 
 /**

@@ -3,9 +3,9 @@ package io.cadastre.server.namespace.operation;
 import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
-import io.cadastre.server.access.Permissions;
-import io.cadastre.server.access.Resolution;
 import io.cadastre.server.transaction.PlanContext;
+import io.cadastre.server.transaction.access.Permissions;
+import io.cadastre.server.transaction.access.Resolution;
 import java.util.Optional;
 
 /**

@@ -11,13 +11,13 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
-import io.cadastre.server.access.Permissions;
-import io.cadastre.server.access.Resolution;
-import io.cadastre.server.effects.Invalidations;
-import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.Plan;
 import io.cadastre.server.transaction.PlanContext;
+import io.cadastre.server.transaction.access.Permissions;
+import io.cadastre.server.transaction.access.Resolution;
+import io.cadastre.server.transaction.effects.Invalidations;
+import io.cadastre.server.transaction.lock.LockRequest;
 import java.util.List;
 
 /**

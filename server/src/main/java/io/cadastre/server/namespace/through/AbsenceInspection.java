@@ -2,7 +2,7 @@ package io.cadastre.server.namespace.through;
 
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
-import io.cadastre.server.mount.MountedFileSystems;
+import io.cadastre.server.state.mount.MountedFileSystems;
 import io.cadastre.server.transaction.Inspection;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.ufs.spi.UfsException;

@@ -2,7 +2,7 @@ package io.cadastre.server.namespace.through;
 
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.OpenIntent;
-import io.cadastre.server.effects.IntentKind;
+import io.cadastre.server.transaction.effects.IntentKind;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsException;
 import java.util.Map;

@@ -2,8 +2,8 @@ package io.cadastre.server.namespace.through;
 
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.journal.record.proto.OpenIntent;
-import io.cadastre.server.access.Caller;
 import io.cadastre.server.namespace.operation.RequestedMode;
+import io.cadastre.server.transaction.access.Caller;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsAttributes;
 import io.cadastre.ufs.spi.UfsException;

@@ -2,10 +2,10 @@ package io.cadastre.server.namespace.through;
 
 import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.proto.InodeBody;
-import io.cadastre.server.access.Caller;
-import io.cadastre.server.access.Permissions;
-import io.cadastre.server.mount.StoreRows;
 import io.cadastre.server.namespace.operation.RequestedMode;
+import io.cadastre.server.state.mount.StoreRows;
+import io.cadastre.server.transaction.access.Caller;
+import io.cadastre.server.transaction.access.Permissions;
 import io.cadastre.ufs.spi.UfsAttributes;
 import io.cadastre.ufs.spi.UfsCaller;
 import io.cadastre.ufs.spi.UfsException;

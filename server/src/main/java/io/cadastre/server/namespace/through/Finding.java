@@ -1,6 +1,6 @@
 package io.cadastre.server.namespace.through;
 
-import io.cadastre.server.effects.Conclusion;
+import io.cadastre.server.transaction.effects.Conclusion;
 import java.util.function.Supplier;
 
 /** What a store's state says of an open intent. */

@@ -6,13 +6,13 @@ import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
-import io.cadastre.server.access.Resolution;
-import io.cadastre.server.effects.Conclusion;
-import io.cadastre.server.effects.Ending;
-import io.cadastre.server.mount.ContentVersions;
-import io.cadastre.server.mount.MountedFileSystems;
+import io.cadastre.server.state.mount.ContentVersions;
+import io.cadastre.server.state.mount.MountedFileSystems;
 import io.cadastre.server.transaction.StoreCall;
 import io.cadastre.server.transaction.StoreRead;
+import io.cadastre.server.transaction.access.Resolution;
+import io.cadastre.server.transaction.effects.Conclusion;
+import io.cadastre.server.transaction.effects.Ending;
 import io.cadastre.ufs.spi.UfsStatus;
 import java.util.List;
 

@@ -2,13 +2,13 @@ package io.cadastre.server.namespace.upkeep;
 
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.PutTask;
-import io.cadastre.server.access.PathResolver;
 import io.cadastre.server.namespace.operation.StoreAccess;
 import io.cadastre.server.sync.service.SyncService;
 import io.cadastre.server.sync.task.TaskRows;
 import io.cadastre.server.transaction.LeaderTask;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.Transactions;
+import io.cadastre.server.transaction.access.PathResolver;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;

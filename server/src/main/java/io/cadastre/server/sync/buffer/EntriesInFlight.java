@@ -2,8 +2,8 @@ package io.cadastre.server.sync.buffer;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.journal.record.proto.JournalRecord;
-import io.cadastre.server.lock.LockedPaths;
 import io.cadastre.server.transaction.MetadataExceptions;
+import io.cadastre.server.transaction.lock.LockedPaths;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.cadastre.server.sync.compare;
 
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
-import io.cadastre.server.mount.NameStates;
-import io.cadastre.server.mount.StoreRows;
+import io.cadastre.server.state.mount.NameStates;
+import io.cadastre.server.state.mount.StoreRows;
 import io.cadastre.ufs.spi.UfsStatus;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;

@@ -7,7 +7,7 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
-import io.cadastre.server.mount.NameStates;
+import io.cadastre.server.state.mount.NameStates;
 import io.cadastre.server.sync.freshness.Backlog;
 import io.cadastre.server.sync.freshness.Backlog.Finding;
 import io.cadastre.server.sync.freshness.Backlog.Need;

@@ -5,9 +5,9 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.server.access.Resolution;
-import io.cadastre.server.cache.DirectoryFacts;
-import io.cadastre.server.cache.DirectoryState;
+import io.cadastre.server.state.cache.DirectoryFacts;
+import io.cadastre.server.state.cache.DirectoryState;
+import io.cadastre.server.transaction.access.Resolution;
 import java.util.Optional;
 
 /**

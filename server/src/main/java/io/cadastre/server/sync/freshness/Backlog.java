@@ -5,13 +5,13 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.journal.store.SyncRow;
-import io.cadastre.server.access.Resolution;
-import io.cadastre.server.cache.DirectoryState;
-import io.cadastre.server.cache.Overrides;
-import io.cadastre.server.effects.WriteLeases;
-import io.cadastre.server.mount.NameStates;
+import io.cadastre.server.state.cache.DirectoryState;
+import io.cadastre.server.state.cache.Overrides;
+import io.cadastre.server.state.mount.NameStates;
 import io.cadastre.server.transaction.CreatedDirectories;
 import io.cadastre.server.transaction.KeyHistory;
+import io.cadastre.server.transaction.access.Resolution;
+import io.cadastre.server.transaction.effects.WriteLeases;
 import java.util.List;
 import java.util.Optional;
 

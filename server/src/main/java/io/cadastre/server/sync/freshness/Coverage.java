@@ -3,10 +3,10 @@ package io.cadastre.server.sync.freshness;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.SyncRow;
-import io.cadastre.server.access.Resolution;
-import io.cadastre.server.cache.DirectoryEntry;
-import io.cadastre.server.cache.DirectoryState;
-import io.cadastre.server.cache.Overrides;
+import io.cadastre.server.state.cache.DirectoryEntry;
+import io.cadastre.server.state.cache.DirectoryState;
+import io.cadastre.server.state.cache.Overrides;
+import io.cadastre.server.transaction.access.Resolution;
 
 /**
  * What a sync, or a check that found no need for one, has established about a path. It enforces the

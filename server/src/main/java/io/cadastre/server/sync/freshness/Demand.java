@@ -2,7 +2,7 @@ package io.cadastre.server.sync.freshness;
 
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.server.access.Resolution;
+import io.cadastre.server.transaction.access.Resolution;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -9,7 +9,7 @@ import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.journal.store.SyncRow;
-import io.cadastre.server.access.Resolution;
+import io.cadastre.server.transaction.access.Resolution;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;

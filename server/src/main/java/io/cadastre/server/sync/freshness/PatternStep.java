@@ -9,7 +9,7 @@ import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.journal.store.TotalsRow;
-import io.cadastre.server.mount.NameStates;
+import io.cadastre.server.state.mount.NameStates;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;

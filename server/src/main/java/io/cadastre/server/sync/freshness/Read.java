@@ -4,7 +4,7 @@ import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
-import io.cadastre.server.access.Resolution;
+import io.cadastre.server.transaction.access.Resolution;
 
 /**
  * A query of a mounted path in one view, with the settings that are in force for it.

@@ -3,7 +3,7 @@ package io.cadastre.server.sync.freshness;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.EventRows;
-import io.cadastre.server.cache.DirectoryEntry;
+import io.cadastre.server.state.cache.DirectoryEntry;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

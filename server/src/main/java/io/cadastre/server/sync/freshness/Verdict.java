@@ -1,7 +1,7 @@
 package io.cadastre.server.sync.freshness;
 
-import io.cadastre.server.access.Resolution;
 import io.cadastre.server.sync.pool.MountAnswers;
+import io.cadastre.server.transaction.access.Resolution;
 import java.util.List;
 
 /**

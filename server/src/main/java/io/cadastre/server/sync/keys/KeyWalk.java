@@ -8,10 +8,10 @@ import io.cadastre.core.block.EntryBlock;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.record.proto.KeyMark;
-import io.cadastre.server.access.Resolution;
-import io.cadastre.server.mount.NameStates;
+import io.cadastre.server.state.mount.NameStates;
 import io.cadastre.server.sync.plan.KnownChildren.Known;
 import io.cadastre.server.transaction.KeyHistory;
+import io.cadastre.server.transaction.access.Resolution;
 import java.util.ArrayList;
 import java.util.List;
 

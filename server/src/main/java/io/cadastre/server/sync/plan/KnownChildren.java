@@ -8,7 +8,7 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
-import io.cadastre.server.cache.BlockCache;
+import io.cadastre.server.state.cache.BlockCache;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;

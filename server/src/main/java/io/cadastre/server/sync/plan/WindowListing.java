@@ -3,7 +3,6 @@ package io.cadastre.server.sync.plan;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.server.access.Resolution;
 import io.cadastre.server.sync.freshness.Window;
 import io.cadastre.server.sync.ledger.Ledger;
 import io.cadastre.server.sync.ledger.Scan;
@@ -12,6 +11,7 @@ import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.sync.source.KeyRange;
 import io.cadastre.server.sync.source.Listing;
 import io.cadastre.server.sync.source.Page;
+import io.cadastre.server.transaction.access.Resolution;
 import java.util.List;
 
 /**

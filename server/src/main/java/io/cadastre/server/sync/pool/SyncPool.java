@@ -1,7 +1,7 @@
 package io.cadastre.server.sync.pool;
 
-import io.cadastre.server.admission.FairQueue;
-import io.cadastre.server.admission.User;
+import io.cadastre.server.state.admission.FairQueue;
+import io.cadastre.server.state.admission.User;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;

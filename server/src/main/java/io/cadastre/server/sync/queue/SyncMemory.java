@@ -3,7 +3,7 @@ package io.cadastre.server.sync.queue;
 import io.cadastre.core.memory.MemoryBound;
 import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
-import io.cadastre.server.cache.DirectoryFacts;
+import io.cadastre.server.state.cache.DirectoryFacts;
 import io.cadastre.server.sync.freshness.AbsentPathCache;
 import io.cadastre.server.sync.freshness.Freshness;
 import io.cadastre.server.sync.freshness.MarkBuffer;

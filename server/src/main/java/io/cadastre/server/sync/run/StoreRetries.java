@@ -6,7 +6,7 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.time.Backoff;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.server.mount.MountedFileSystems;
+import io.cadastre.server.state.mount.MountedFileSystems;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.ufs.spi.UfsException;
 import java.util.concurrent.TimeUnit;

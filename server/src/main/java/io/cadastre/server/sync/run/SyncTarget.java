@@ -3,8 +3,8 @@ package io.cadastre.server.sync.run;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.path.NamespacePath;
-import io.cadastre.server.mount.MountedFileSystems;
-import io.cadastre.server.mount.StoreKinds;
+import io.cadastre.server.state.mount.MountedFileSystems;
+import io.cadastre.server.state.mount.StoreKinds;
 import io.cadastre.ufs.spi.UnderFileSystem;
 
 /** A path in a mount, and where that is in the store. */

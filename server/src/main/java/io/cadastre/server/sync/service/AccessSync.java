@@ -5,7 +5,7 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.server.admission.User;
+import io.cadastre.server.state.admission.User;
 import io.cadastre.server.sync.freshness.Demand;
 import io.cadastre.server.sync.freshness.DueAncestors.Ancestor;
 import io.cadastre.server.sync.freshness.Freshness;

@@ -1,6 +1,6 @@
 package io.cadastre.server.sync.service;
 
-import io.cadastre.server.admission.User;
+import io.cadastre.server.state.admission.User;
 import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.Verdict;
 import io.cadastre.server.transaction.Leadership;

@@ -4,7 +4,7 @@ import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.server.admission.User;
+import io.cadastre.server.state.admission.User;
 import io.cadastre.server.sync.freshness.DueAncestors.Ancestor;
 import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.Read;

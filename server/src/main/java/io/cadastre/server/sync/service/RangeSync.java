@@ -1,7 +1,7 @@
 package io.cadastre.server.sync.service;
 
 import io.cadastre.core.mount.MountPoint;
-import io.cadastre.server.admission.User;
+import io.cadastre.server.state.admission.User;
 import io.cadastre.server.sync.engine.SyncRun;
 import io.cadastre.server.sync.freshness.Demand;
 import io.cadastre.server.sync.freshness.Read;

@@ -8,7 +8,7 @@ import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
-import io.cadastre.server.admission.User;
+import io.cadastre.server.state.admission.User;
 import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.Verdict;
 import io.cadastre.server.sync.run.SyncContext;

@@ -6,7 +6,7 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
-import io.cadastre.server.cache.DirectoryFacts;
+import io.cadastre.server.state.cache.DirectoryFacts;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

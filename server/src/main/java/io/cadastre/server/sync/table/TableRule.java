@@ -3,8 +3,8 @@ package io.cadastre.server.sync.table;
 import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.server.access.Resolution;
-import io.cadastre.server.cache.DirectoryFacts;
+import io.cadastre.server.state.cache.DirectoryFacts;
+import io.cadastre.server.transaction.access.Resolution;
 
 /**
  * Decides which accesses get the sync interval 0 when the caller asks for fresh tables: those to a

@@ -2,7 +2,7 @@ package io.cadastre.server.sync.trigger;
 
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
-import io.cadastre.server.mount.NameStates;
+import io.cadastre.server.state.mount.NameStates;
 import io.cadastre.server.sync.freshness.Backlog;
 import io.cadastre.server.sync.freshness.Demand;
 import io.cadastre.server.sync.freshness.SyncDepth;

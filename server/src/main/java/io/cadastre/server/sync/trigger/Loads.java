@@ -7,7 +7,7 @@ import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.PutTask;
-import io.cadastre.server.admission.User;
+import io.cadastre.server.state.admission.User;
 import io.cadastre.server.sync.compare.EntryCounter;
 import io.cadastre.server.sync.freshness.Demand;
 import io.cadastre.server.sync.freshness.Query;

@@ -8,7 +8,6 @@ import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.server.access.Resolution;
 import io.cadastre.server.sync.freshness.Demand;
 import io.cadastre.server.sync.freshness.Freshness;
 import io.cadastre.server.sync.freshness.Query;
@@ -21,6 +20,7 @@ import io.cadastre.server.sync.run.Count;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncProgress;
 import io.cadastre.server.transaction.Leadership;
+import io.cadastre.server.transaction.access.Resolution;
 
 /**
  * Decides when a large directory or subtree is compared in the background, for reads that have

@@ -7,7 +7,7 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
-import io.cadastre.server.mount.NameStates;
+import io.cadastre.server.state.mount.NameStates;
 import io.cadastre.server.sync.compare.SyncDecision;
 import io.cadastre.server.sync.pool.SyncPace;
 import io.cadastre.server.sync.run.Observation;

@@ -5,11 +5,11 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.store.RowCursor;
-import io.cadastre.server.effects.EvidenceRule;
-import io.cadastre.server.effects.EvidenceRule.Change;
 import io.cadastre.server.sync.compare.SyncDecision;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.transaction.Failpoints;
+import io.cadastre.server.transaction.effects.EvidenceRule;
+import io.cadastre.server.transaction.effects.EvidenceRule.Change;
 import io.cadastre.ufs.spi.UfsStatus;
 import java.util.List;
 

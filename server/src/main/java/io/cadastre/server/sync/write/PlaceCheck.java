@@ -6,13 +6,13 @@ import io.cadastre.journal.store.DirectoryRow;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowReader;
-import io.cadastre.server.access.Resolution;
-import io.cadastre.server.cache.DirectoryEntry;
-import io.cadastre.server.cache.RemovedNames;
-import io.cadastre.server.lock.LockRequest;
-import io.cadastre.server.lock.LockedPaths;
+import io.cadastre.server.state.cache.DirectoryEntry;
+import io.cadastre.server.state.cache.RemovedNames;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncTarget;
+import io.cadastre.server.transaction.access.Resolution;
+import io.cadastre.server.transaction.lock.LockRequest;
+import io.cadastre.server.transaction.lock.LockedPaths;
 import java.util.List;
 
 /**

@@ -11,11 +11,11 @@ import io.cadastre.journal.apply.RetainedRows;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
-import io.cadastre.server.access.Permissions;
-import io.cadastre.server.access.RetainedAttributes;
-import io.cadastre.server.mount.LoadedOwnership;
+import io.cadastre.server.state.mount.LoadedOwnership;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncTarget;
+import io.cadastre.server.transaction.access.Permissions;
+import io.cadastre.server.transaction.access.RetainedAttributes;
 import java.util.List;
 import java.util.Optional;
 

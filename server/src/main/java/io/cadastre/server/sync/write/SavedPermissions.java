@@ -12,7 +12,7 @@ import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
-import io.cadastre.server.mount.LoadedOwnership;
+import io.cadastre.server.state.mount.LoadedOwnership;
 import io.cadastre.server.sync.run.SyncContext;
 import java.util.List;
 

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.testing.ManualTimeSource;
-import io.cadastre.server.admission.Admission;
-import io.cadastre.server.admission.Permit;
-import io.cadastre.server.admission.User;
+import io.cadastre.server.state.admission.Admission;
+import io.cadastre.server.state.admission.Permit;
+import io.cadastre.server.state.admission.User;
 import io.cadastre.server.testing.TestMaster;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -43,9 +43,9 @@ public final class Agent implements ClassFileTransformer {
           "io/cadastre/journal/apply/ApplyEngine", Set.of("view", "publish", "applyBatch"),
           "io/cadastre/journal/raft/JournalWriter", Set.of("submit", "send"),
           "io/cadastre/journal/raft/LeaseClock", Set.of("isValid"),
-          "io/cadastre/server/cache/DirectoryCache", Set.of("put", "invalidate"),
-          "io/cadastre/server/cache/DirectoryFacts", Set.of("insert", "invalidate"),
-          "io/cadastre/server/lock/LockTable", Set.of("acquire"));
+          "io/cadastre/server/state/cache/DirectoryCache", Set.of("put", "invalidate"),
+          "io/cadastre/server/state/cache/DirectoryFacts", Set.of("insert", "invalidate"),
+          "io/cadastre/server/transaction/lock/LockTable", Set.of("acquire"));
 
   private final Redirections jdkCalls = Redirections.of(JdkCalls.class);
   private final Redirections allCalls = projectRedirections();

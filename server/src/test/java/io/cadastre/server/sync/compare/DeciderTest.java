@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
-import io.cadastre.server.mount.NameState;
-import io.cadastre.server.mount.NameStates;
-import io.cadastre.server.mount.StoreRows;
+import io.cadastre.server.state.mount.NameState;
+import io.cadastre.server.state.mount.NameStates;
+import io.cadastre.server.state.mount.StoreRows;
 import io.cadastre.ufs.spi.UfsStatus;
 import org.junit.jupiter.api.Test;
 

@@ -21,7 +21,7 @@ import io.cadastre.journal.record.proto.PutEventSource;
 import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
-import io.cadastre.server.cache.DirectoryState;
+import io.cadastre.server.state.cache.DirectoryState;
 import io.cadastre.server.sync.freshness.MarkBuffer;
 import io.cadastre.server.sync.freshness.StaleEntries;
 import io.cadastre.server.testing.TestMaster;

@@ -3,7 +3,7 @@ package io.cadastre.server.sync.pool;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cadastre.server.admission.User;
+import io.cadastre.server.state.admission.User;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;

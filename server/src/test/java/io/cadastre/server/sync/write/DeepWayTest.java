@@ -8,7 +8,7 @@ import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.journal.store.RowReader;
-import io.cadastre.server.cache.DirectoryEntry;
+import io.cadastre.server.state.cache.DirectoryEntry;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

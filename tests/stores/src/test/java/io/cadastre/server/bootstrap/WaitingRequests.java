@@ -12,7 +12,7 @@ import io.cadastre.core.api.proto.MetadataServiceGrpc;
 import io.cadastre.core.api.proto.PushEvents;
 import io.cadastre.core.memory.MemoryBound;
 import io.cadastre.core.memory.MemoryBudget;
-import io.cadastre.server.http.transport.RawClient;
+import io.cadastre.server.api.http.transport.RawClient;
 import io.cadastre.server.testing.Series;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.server.transaction.Failpoints;

@@ -1,8 +1,8 @@
 package io.cadastre.stores.differential;
 
 import io.cadastre.core.inode.InodeAccess;
-import io.cadastre.server.access.Caller;
-import io.cadastre.server.access.Permissions;
+import io.cadastre.server.transaction.access.Caller;
+import io.cadastre.server.transaction.access.Permissions;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

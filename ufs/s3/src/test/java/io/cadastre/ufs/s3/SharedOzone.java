@@ -6,8 +6,8 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The Apache Ozone that scripts/lib/with-ozone runs for all tests of a command. It cannot be limited to
- * loopback by its settings, so it shares a network namespace with the tests.
+ * The Apache Ozone that scripts/lib/with-ozone runs for all tests of a command. It cannot be
+ * limited to loopback by its settings, so it shares a network namespace with the tests.
  */
 final class SharedOzone {
   static final int S3_PORT = 9878;

@@ -1,6 +1,0 @@
-/**
- * The routes of the HTTP API. Open {@link io.cadastre.server.http.routes.Routes} first. Each route
- * has a resource class that serves it, and a schema of its response. Imported by {@code
- * server.http} and {@code server.bootstrap}. Invariant: no route blocks its event loop.
- */
-package io.cadastre.server.http.routes;

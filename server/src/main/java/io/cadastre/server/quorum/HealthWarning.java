@@ -1,9 +1,0 @@
-package io.cadastre.server.quorum;
-
-/**
- * A condition that needs an operator's attention.
- *
- * @param code for programs
- * @param text for people: the cause, and what to do
- */
-public record HealthWarning(WarningCode code, String text) {}

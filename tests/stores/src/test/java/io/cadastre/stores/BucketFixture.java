@@ -21,15 +21,15 @@ import software.amazon.awssdk.services.s3.model.S3Object;
  * server. Buckets have no modes or owners. An append replaces the object, and a directory exists
  * while a key is below it.
  */
-abstract class BucketFixture implements ReadableStore {
-  static final String PREFIX = "some/root/";
+public abstract class BucketFixture implements ReadableStore {
+  public static final String PREFIX = "some/root/";
 
   private final URI endpoint;
   private final String bucket;
   private final Path secrets;
   private final S3Client client;
 
-  BucketFixture(Path directory, URI endpoint, String bucket) {
+  public BucketFixture(Path directory, URI endpoint, String bucket) {
     this.endpoint = endpoint;
     this.bucket = bucket;
     secrets = directory;
@@ -43,7 +43,7 @@ abstract class BucketFixture implements ReadableStore {
     client = S3Server.client(endpoint);
   }
 
-  final S3Client client() {
+  public final S3Client client() {
     return client;
   }
 
@@ -63,7 +63,7 @@ abstract class BucketFixture implements ReadableStore {
   }
 
   /** Mount options for a proxy in front of the server. */
-  final Map<String, String> options(URI proxy) {
+  public final Map<String, String> options(URI proxy) {
     return Map.of(
         "s3.endpoint", proxy.toString(),
         "s3.access.key.id", "file:" + secrets.resolve("id"),
@@ -81,7 +81,7 @@ abstract class BucketFixture implements ReadableStore {
   }
 
   /** Writes an object at a whole key, which may be outside the prefix. */
-  final void put(String key, int size) {
+  public final void put(String key, int size) {
     client.putObject(
         request -> request.bucket(bucket).key(key).serverSideEncryption(encryption()),
         RequestBody.fromBytes(new byte[size]));
@@ -99,7 +99,7 @@ abstract class BucketFixture implements ReadableStore {
   }
 
   /** Deletes the bucket, and returns the sizes of its objects by key. */
-  final Map<String, Long> dropBucket() {
+  public final Map<String, Long> dropBucket() {
     Map<String, Long> sizes = new TreeMap<>();
     client
         .listObjectsV2Paginator(r -> r.bucket(bucket))
@@ -111,13 +111,13 @@ abstract class BucketFixture implements ReadableStore {
   }
 
   /** Creates the bucket, with objects of these sizes. */
-  final void makeBucket(Map<String, Long> sizes) {
+  public final void makeBucket(Map<String, Long> sizes) {
     client.createBucket(request -> request.bucket(bucket));
     sizes.forEach((key, size) -> put(key, size.intValue()));
   }
 
   /** Removes one object, whatever is below its name. */
-  final void removeKey(String path) {
+  public final void removeKey(String path) {
     delete(PREFIX + path);
   }
 

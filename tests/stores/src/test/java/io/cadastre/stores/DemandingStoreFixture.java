@@ -7,11 +7,11 @@ import java.util.Locale;
 import java.util.Map;
 
 /** A {@link DemandingBucket}, named after its kind. */
-final class DemandingStoreFixture extends BucketFixture {
+public final class DemandingStoreFixture extends BucketFixture {
   private final DemandingBucket kind;
   private final MemoryS3 server;
 
-  DemandingStoreFixture(Path directory, DemandingBucket kind) {
+  public DemandingStoreFixture(Path directory, DemandingBucket kind) {
     this(directory, kind, kind.start());
   }
 

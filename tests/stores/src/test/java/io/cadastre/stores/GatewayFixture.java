@@ -39,31 +39,31 @@ import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** A master with a bucket's prefix mounted at {@code /m}, and a gateway, all in this process. */
-final class GatewayFixture implements AutoCloseable {
-  static final String ROOT = BucketFixture.PREFIX;
-  static final String SECRET = "a-secret-for-tests";
+public final class GatewayFixture implements AutoCloseable {
+  public static final String ROOT = BucketFixture.PREFIX;
+  public static final String SECRET = "a-secret-for-tests";
 
   /** The superuser's key, for all buckets. */
-  static final String ADMIN = "ADMIN";
+  public static final String ADMIN = "ADMIN";
 
   /** The key of the user alice, who may write {@code alice/} and read {@code shared/}. */
-  static final String ALICE = "ALICE";
+  public static final String ALICE = "ALICE";
 
-  final String bucket;
-  final TestMaster master;
-  final Gateway gateway;
-  final S3Client s3;
-  final S3Client bare;
-  final Map<String, String> settings = new HashMap<>();
+  public final String bucket;
+  public final TestMaster master;
+  public final Gateway gateway;
+  public final S3Client s3;
+  public final S3Client bare;
+  public final Map<String, String> settings = new HashMap<>();
 
   /** The master and the gateway reach the store with these mount options. */
-  GatewayFixture(Path directory, BucketFixture store, Map<String, String> options)
+  public GatewayFixture(Path directory, BucketFixture store, Map<String, String> options)
       throws IOException {
     this(directory, store, options, TestMaster.in(directory.resolve("master")).caching());
   }
 
   /** Starts this master. */
-  GatewayFixture(
+  public GatewayFixture(
       Path directory, BucketFixture store, Map<String, String> options, TestMaster configured)
       throws IOException {
     bucket = URI.create(store.uri()).getHost();
@@ -94,11 +94,11 @@ final class GatewayFixture implements AutoCloseable {
   }
 
   /** Starts another gateway. The names of its settings omit {@code cadastre.gateway.}. */
-  Gateway startGateway(Map<String, String> overrides) {
+  public Gateway startGateway(Map<String, String> overrides) {
     return startGateway(overrides, master.client());
   }
 
-  Gateway startGateway(Map<String, String> overrides, MetadataClient cluster) {
+  public Gateway startGateway(Map<String, String> overrides, MetadataClient cluster) {
     Map<String, String> all = new HashMap<>(settings);
     all.put("cadastre.gateway.port", FreePorts.find(1).get(0).toString());
     overrides.forEach((name, value) -> all.put("cadastre.gateway." + name, value));
@@ -107,7 +107,7 @@ final class GatewayFixture implements AutoCloseable {
   }
 
   /** A client without retries, which would hide errors. */
-  static S3Client client(URI endpoint, String id, String secret) {
+  public static S3Client client(URI endpoint, String id, String secret) {
     return S3Client.builder()
         .endpointOverride(endpoint)
         .forcePathStyle(true)
@@ -119,22 +119,22 @@ final class GatewayFixture implements AutoCloseable {
         .build();
   }
 
-  void load() {
+  public void load() {
     master
         .client()
         .loadMetadata(
             "/m", LoadOptions.DEFAULT.withRecursive(true).withForce(true), progress -> {});
   }
 
-  void put(S3Client client, String key, String text) {
+  public void put(S3Client client, String key, String text) {
     client.putObject(r -> r.bucket(bucket).key(ROOT + key), RequestBody.fromString(text));
   }
 
-  String get(S3Client client, String key) {
+  public String get(S3Client client, String key) {
     return client.getObjectAsBytes(r -> r.bucket(bucket).key(ROOT + key)).asUtf8String();
   }
 
-  void copy(S3Client client, String source, String key) {
+  public void copy(S3Client client, String source, String key) {
     client.copyObject(r ->
         r.sourceBucket(bucket)
             .sourceKey(ROOT + source)
@@ -142,13 +142,13 @@ final class GatewayFixture implements AutoCloseable {
             .destinationKey(ROOT + key));
   }
 
-  void deleteAll(S3Client client, String... keys) {
+  public void deleteAll(S3Client client, String... keys) {
     List<ObjectIdentifier> objects =
         Stream.of(keys).map(key -> ObjectIdentifier.builder().key(ROOT + key).build()).toList();
     client.deleteObjects(r -> r.bucket(bucket).delete(delete -> delete.objects(objects)));
   }
 
-  void uploadInParts(S3Client client, String key, String text) {
+  public void uploadInParts(S3Client client, String key, String text) {
     String id = client.createMultipartUpload(r -> r.bucket(bucket).key(ROOT + key)).uploadId();
     String etag =
         client
@@ -165,7 +165,7 @@ final class GatewayFixture implements AutoCloseable {
   }
 
   /** All objects below a prefix, each as {@link #describe} has it. */
-  List<String> list(S3Client client, String prefix) {
+  public List<String> list(S3Client client, String prefix) {
     return client
         .listObjectsV2Paginator(r -> r.bucket(bucket).prefix(ROOT + prefix).encodingType("url"))
         .contents()
@@ -174,7 +174,7 @@ final class GatewayFixture implements AutoCloseable {
         .toList();
   }
 
-  static String describe(S3Object object) {
+  public static String describe(S3Object object) {
     return "%s %d %s %d %s"
         .formatted(
             object.key(),
@@ -184,11 +184,11 @@ final class GatewayFixture implements AutoCloseable {
             object.storageClassAsString());
   }
 
-  String metrics() {
+  public String metrics() {
     return send(gateway.url(), "GET /_metrics HTTP/1.0\r\n\r\n");
   }
 
-  long servedPages() {
+  public long servedPages() {
     return metrics()
         .lines()
         .filter(line -> line.startsWith("cadastre_gateway_pages_served_total "))
@@ -197,7 +197,7 @@ final class GatewayFixture implements AutoCloseable {
   }
 
   /** The text of a request that the SDK has signed. A header is {@code NAME:VALUE}. */
-  String signed(String method, String target, String body, String... headers) {
+  public String signed(String method, String target, String body, String... headers) {
     SdkHttpRequest.Builder request =
         SdkHttpRequest.builder()
             .method(SdkHttpMethod.fromValue(method))
@@ -223,7 +223,7 @@ final class GatewayFixture implements AutoCloseable {
   }
 
   /** Sends the text, closes the output, and returns everything that the gateway sends. */
-  static String send(URI url, String request) {
+  public static String send(URI url, String request) {
     try (Socket socket = new Socket(url.getHost(), url.getPort())) {
       socket.getOutputStream().write(request.getBytes(UTF_8));
       socket.shutdownOutput();

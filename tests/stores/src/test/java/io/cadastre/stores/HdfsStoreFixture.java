@@ -13,7 +13,7 @@ import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.permission.FsPermission;
 
 /** A directory of a name node with one data node, changed by Hadoop's client as super-user. */
-class HdfsStoreFixture implements ReadableStore {
+public class HdfsStoreFixture implements ReadableStore {
   /** The choice that a writable mount needs. */
   public static final Map<String, String> AS_MOUNTS_USER = Map.of("hdfs.proxy.user", "false");
 
@@ -23,19 +23,19 @@ class HdfsStoreFixture implements ReadableStore {
   private final String uri;
 
   /** A new directory of the cluster that the tests of this JVM share. */
-  HdfsStoreFixture() {
+  public HdfsStoreFixture() {
     this(TestCluster::shared, false);
   }
 
   /** With a cluster of its own. */
-  HdfsStoreFixture(java.nio.file.Path directory) {
+  public HdfsStoreFixture(java.nio.file.Path directory) {
     this(directory, 1_000);
   }
 
   /**
    * @param listLimit children in one answer of the name node
    */
-  HdfsStoreFixture(java.nio.file.Path directory, int listLimit) {
+  public HdfsStoreFixture(java.nio.file.Path directory, int listLimit) {
     this(() -> TestCluster.start(directory, 1, listLimit), true);
   }
 
@@ -66,7 +66,7 @@ class HdfsStoreFixture implements ReadableStore {
     }
   }
 
-  final TestCluster cluster() {
+  public final TestCluster cluster() {
     return cluster;
   }
 

@@ -4,7 +4,7 @@ import io.cadastre.server.sync.StoreFixture;
 import java.util.List;
 
 /** A store whose contents a test reads by itself, without ours. Used by one thread. */
-interface ReadableStore extends StoreFixture {
+public interface ReadableStore extends StoreFixture {
   /** All that is below a directory, sorted, by the way from there: `a d`, `a/b f5`. */
   List<String> entries(String path);
 

@@ -5,20 +5,20 @@ import io.cadastre.ufs.s3.RealS3Server;
 import java.nio.file.Path;
 
 /** A bucket in a {@link RealS3} server, which is stopped with the fixture. */
-class RealStoreFixture extends BucketFixture {
+public class RealStoreFixture extends BucketFixture {
   private final RealS3Server server;
 
   /** The bucket is named after the server, such as {@code minio-bucket}. */
-  RealStoreFixture(Path directory, RealS3 kind) {
+  public RealStoreFixture(Path directory, RealS3 kind) {
     this(directory, kind.start(directory), kind + "-bucket");
   }
 
-  RealStoreFixture(Path directory, RealS3Server server, String bucket) {
+  public RealStoreFixture(Path directory, RealS3Server server, String bucket) {
     super(directory, server.endpoint(), server.newBucket(bucket));
     this.server = server;
   }
 
-  final RealS3Server server() {
+  public final RealS3Server server() {
     return server;
   }
 

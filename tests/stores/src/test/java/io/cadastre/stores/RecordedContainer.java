@@ -16,13 +16,13 @@ import java.util.stream.Stream;
  * /upload}, with a local directory and a prefix on two lines, copies the directory's files into the
  * container. Like most tools, it writes no markers for directories.
  */
-final class RecordedContainer implements AutoCloseable {
-  final Azurite server;
-  final String name;
-  final RecordingProxy proxy;
+public final class RecordedContainer implements AutoCloseable {
+  public final Azurite server;
+  public final String name;
+  public final RecordingProxy proxy;
   private final Map<String, String> mountOptions;
 
-  RecordedContainer(Path directory) throws IOException {
+  public RecordedContainer(Path directory) throws IOException {
     server = new Azurite(directory);
     name = server.newContainer();
     var address = new InetSocketAddress(server.endpoint().getHost(), server.endpoint().getPort());
@@ -47,22 +47,22 @@ final class RecordedContainer implements AutoCloseable {
     return proxy.endpoint().getAuthority();
   }
 
-  String uri() {
+  public String uri() {
     return BlobServer.uri(name, "");
   }
 
-  Map<String, String> mountOptions() {
+  public Map<String, String> mountOptions() {
     return mountOptions;
   }
 
   /** For adlfs. */
-  String connectionString() {
+  public String connectionString() {
     return "DefaultEndpointsProtocol=http;AccountName=%s;AccountKey=%s;BlobEndpoint=%s"
         .formatted(BlobServer.ACCOUNT, BlobServer.KEY, mountOptions.get("azure.endpoint"));
   }
 
   /** For ABFS. Azurite has only the Blob service, and no TLS. */
-  Map<String, String> hadoopSettings() {
+  public Map<String, String> hadoopSettings() {
     return Map.of(
         "fs.azure.abfs.endpoint", address(),
         "fs.azure.always.use.https", "false",

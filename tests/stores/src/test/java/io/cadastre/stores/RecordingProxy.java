@@ -16,7 +16,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.UnaryOperator;
 
 /** A proxy that records and delays the requests to a store, controlled over HTTP. */
-final class RecordingProxy implements AutoCloseable {
+public final class RecordingProxy implements AutoCloseable {
   private final HttpServer control;
   private final HttpFaultProxy proxy;
   private final BlockingQueue<String> requests = new LinkedBlockingQueue<>();
@@ -75,7 +75,7 @@ final class RecordingProxy implements AutoCloseable {
   }
 
   /** The requests since the last call, as {@code METHOD TARGET}. */
-  List<String> take() {
+  public List<String> take() {
     List<String> taken = new ArrayList<>();
     requests.drainTo(taken);
     return taken;

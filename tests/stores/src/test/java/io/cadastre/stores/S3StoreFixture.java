@@ -5,10 +5,10 @@ import io.cadastre.ufs.s3.S3Server;
 import java.nio.file.Path;
 
 /** A bucket in s3proxy. */
-class S3StoreFixture extends BucketFixture {
+public class S3StoreFixture extends BucketFixture {
   private final S3Server server;
 
-  S3StoreFixture(Path directory) {
+  public S3StoreFixture(Path directory) {
     this(directory, new S3Server());
   }
 
@@ -17,12 +17,12 @@ class S3StoreFixture extends BucketFixture {
     this.server = server;
   }
 
-  final S3Server server() {
+  public final S3Server server() {
     return server;
   }
 
   /** S3's event notification for a path, in which a space is encoded as a plus sign. */
-  final String notification(String event, String encodedPath) {
+  public final String notification(String event, String encodedPath) {
     return QueueServer.notification(event, S3Server.BUCKET, PREFIX + encodedPath);
   }
 

@@ -15,8 +15,8 @@ import org.apache.hadoop.fs.RawLocalFileSystem;
 import org.apache.hadoop.fs.permission.FsPermission;
 
 /**
- * Hadoop's raw local file system. Under {@code scripts/lib/with-nfs}, where a new process is very slow,
- * it makes system calls instead of running {@code chmod}, {@code ls} and {@code readlink}.
+ * Hadoop's raw local file system. Under {@code scripts/lib/with-nfs}, where a new process is very
+ * slow, it makes system calls instead of running {@code chmod}, {@code ls} and {@code readlink}.
  */
 public class ForklessFileSystem extends RawLocalFileSystem {
   /** The same for {@code FileContext}, like Hadoop's {@code RawLocalFs}. */

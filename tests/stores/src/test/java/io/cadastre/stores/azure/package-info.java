@@ -1,0 +1,2 @@
+/** The read-only mount of an Azure container, and its clients. */
+package io.cadastre.stores.azure;

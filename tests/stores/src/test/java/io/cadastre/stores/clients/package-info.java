@@ -1,0 +1,2 @@
+/** The Hadoop client and the Python client on real stores. */
+package io.cadastre.stores.clients;

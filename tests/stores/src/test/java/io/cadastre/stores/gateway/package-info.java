@@ -1,0 +1,2 @@
+/** The S3 gateway, between an S3 client and a bucket. */
+package io.cadastre.stores.gateway;

@@ -1,0 +1,2 @@
+/** What is particular to HDFS: open files, proxy users and the trash. */
+package io.cadastre.stores.hdfs;

@@ -8,8 +8,12 @@
 
   On its way to the path, that sync also compares the subtrees that were never listed. So a delete affects its *region*: the
   subtree that contains it, among those that were loaded before the run. A rename out of an affected region can carry the
-  invalidation or a synced directory into another region. Files, all other directories, and everything before such a delete
-  must match the model exactly."
+  invalidation or a synced directory into another region.
+
+  An operation also looks up a directory on its path that the cluster does not know. If a mkdir creates that directory meanwhile,
+  the lookup is repeated, and can likewise update the new directory before the operation ends.
+
+  Files, all other directories, and everything before such a delete or mkdir must match the model exactly."
   (:require [clojure.string :as str]
             [td.history :as history]))
 
@@ -44,6 +48,22 @@
 (defn- newest-index-before [operations time]
   (transduce (comp (filter #(and (= :ok (:type %)) (< (:to %) time))) (map :idx)) max 0 operations))
 
+(defn- raced-indexes
+  "{id of a directory, [[after, up to]...]}: the state indexes at which a lookup that overlapped its mkdir can have updated it."
+  [operations]
+  (let [answered (filter #(= :ok (:type %)) operations)
+        index-by-start (into (sorted-map) (map (juxt :from :idx)) answered)
+        index-after #(or (when % (second (first (subseq index-by-start > %)))) Long/MAX_VALUE)
+        on-the-way #(take-while seq (iterate (fn [path] (subs path 0 (str/last-index-of path "/"))) %))
+        by-directory (group-by first (for [operation operations
+                                           path (keep (:value operation) [:path :from :to])
+                                           directory (on-the-way path)]
+                                       [directory operation]))]
+    (into {} (for [{:keys [f value answer idx from to] :as mkdir} answered :when (and (= :mkdir f) (:changed answer))]
+               [(:id answer) (for [[_ other] (by-directory (:path value))
+                                   :when (and (not= mkdir other) (< (:from other) to) (< from (or (:to other) Long/MAX_VALUE)))]
+                               [idx (index-after (:to other))])]))))
+
 (defn- update-inodes
   "Replaces each inode in the answer of a read by (change event path inode)."
   [change {:keys [type f answer] {:keys [path recursive?]} :value :as event}]
@@ -69,10 +89,13 @@
         renames (filter #(and (= :rename (:f %)) (not= :fail (:type %))) operations)
         affected (affected-regions regions deletes renames)
         unsynced-index (newest-index-before operations (:from (first deletes) Long/MAX_VALUE))
-        mark (fn [{:keys [time idx]} path {:keys [kind change] :as inode}]
+        raced (raced-indexes operations)
+        mark (fn [{:keys [time idx]} path {:keys [id kind change] :as inode}]
                (cond-> inode
                  (and (= :dir kind)
-                      (< unsynced-index change (inc idx))
-                      (some-> (affected (region-of regions path)) (< time)))
+                      (<= change idx)
+                      (region-of regions path)
+                      (or (and (< unsynced-index change) (some-> (affected (region-of regions path)) (< time)))
+                          (some (fn [[after up-to]] (and (< after change) (<= change up-to))) (raced id))))
                  (assoc :maybe-synced? true)))]
     (mapv #(update-inodes mark %) history)))

@@ -139,6 +139,22 @@
     (is (false? (valid? kill delete (stat "/data/t/d0/e/x" 7 21 :mode 0700))) "another field")
     (is (false? (valid? kill delete (file 21))) "a file")))
 
+(deftest only-a-lookup-during-its-mkdir-can-update-a-new-directory
+  (let [call (fn [f path time idx answer] [(event 0 :invoke f {:path path} time) (event 0 :ok f {:path path} (+ time 5) :idx idx :answer answer)])
+        make #(call :mkdir %1 (* 10 %2) %2 {:id %2 :changed true})
+        setup (concat (make "/data" 2) (make "/data/t" 3) (make "/data/t/d0" 4) (make "/data/t/d0/e" 5) (make "/data/t/d0/e/x" 6)
+                      (call :mkdir "/other" 80 10 {:id 7 :changed true}))
+        lookup (fn [path from] [(event 1 :invoke :stat {:path path} from) (event 1 :fail :stat {:path path} 70 :error [:NOT_FOUND ""])])
+        stat #(call :stat "/data/t/d0/e" 200 30 {:id 5 :kind :dir :mode 0755 :xattrs {} :children 1 :change %})
+        valid? #(:valid? ((get-in (workload/mounted) [:checkers :replay])
+                          {:initial (fake/initial)} (history (sort-by :time (apply concat setup %&)))))]
+    (is (true? (valid? (stat 6))))
+    (is (true? (valid? (lookup "/data/t/d0/e/y" 48) (stat 7))))
+    (is (false? (valid? (stat 7))) "no lookup")
+    (is (false? (valid? (lookup "/data/t/d0/e/y" 56) (stat 7))) "a lookup after the mkdir")
+    (is (false? (valid? (lookup "/data/t/d0/f/y" 48) (stat 7))) "a lookup of another directory")
+    (is (false? (valid? (lookup "/data/t/d0/e/y" 48) (stat 11))) "an update after the lookup has ended")))
+
 (deftest a-change-of-unknown-outcome-may-have-happened-or-not
   (let [create {:path "/a"}
         unknown [(event 0 :invoke :create create 10) (event 0 :info :create create 20)]

@@ -54,6 +54,8 @@ class ArchitectureTest {
           "io.cadastre.core.config",
           "io.cadastre.core.error",
           "io.cadastre.core.memory",
+          "com.google.common.net",
+          "org.apache.commons..",
           "io.cadastre.core.user",
           "com.sun.management");
 

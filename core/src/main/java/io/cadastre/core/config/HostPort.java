@@ -27,7 +27,13 @@ public record HostPort(String host, int port) {
    * @throws IllegalArgumentException saying what is wrong
    */
   public static HostPort parse(String text) {
-    HostAndPort address = HostAndPort.fromString(withoutScheme(text));
+    String plain = withoutScheme(text);
+    HostAndPort address;
+    try {
+      address = HostAndPort.fromString(plain);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(e.getMessage() + "; ports are from 1 to 65535", e);
+    }
     if (address.hasPort()) {
       return new HostPort(address.getHost(), address.getPort());
     }

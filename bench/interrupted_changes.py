@@ -72,8 +72,8 @@ def leads(port: int) -> bool:
         return False
 
 
-def interrupt(kind: str, name: str, proxy: Proxy, arguments: argparse.Namespace) -> float:
-    """Returns the seconds from the kill until the change is done, its directory is listed, and a new directory exists in it."""
+def interrupt(kind: str, name: str, proxy: Proxy, arguments: argparse.Namespace) -> tuple[float, float]:
+    """Returns the seconds from the kill until the change is done and listed, and until a new directory exists below it."""
     ports = {f"m{i + 1}": arguments.base_port + 2 + 3 * i for i in range(3)}
     call(ports["m1"], "/v1/mkdir", {"path": f"{name}-source/inside", "parents": True})
     leader = next(member for member, port in ports.items() if leads(port))
@@ -94,10 +94,10 @@ def interrupt(kind: str, name: str, proxy: Proxy, arguments: argparse.Namespace)
         os.kill(int(Path(arguments.dir, leader, "master.pid").read_text()), signal.SIGKILL)
         change.result()
     listing = call(port, f"/v1/list?path={name}")
+    listed = time.monotonic() - start
     call(port, "/v1/mkdir", {"path": f"{name}/next"})
-    seconds = time.monotonic() - start
     assert kind != "rename" or f"{name}/inside".encode() in listing, listing
-    return seconds
+    return listed, time.monotonic() - start
 
 
 def main() -> None:
@@ -110,19 +110,21 @@ def main() -> None:
     arguments = parser.parse_args()
 
     def run(*words: str) -> None:
-        subprocess.run([arguments.program, *words], check=True, stdout=subprocess.DEVNULL)
+        subprocess.run([arguments.program, *words], check=True, capture_output=True)
 
     start = "local", "start", "--masters", "3", "--dir", arguments.dir, "--base-port", str(arguments.base_port)
     proxy = Proxy(arguments.endpoint)
     os.environ["CADASTRE_MASTERS"] = ",".join(f"127.0.0.1:{arguments.base_port + 1 + 3 * i}" for i in range(3))
     run(*start)
-    run("fs", "mount", "/bucket", *arguments.mount, f"--option=s3.endpoint=http://127.0.0.1:{proxy.listener.getsockname()[1]}")
+    run("fs", "mount", "--writable", "/bucket", *arguments.mount,
+        f"--option=s3.endpoint=http://127.0.0.1:{proxy.listener.getsockname()[1]}")
     for kind in "mkdir", "upload", "rename":
         times = []
         for number in range(arguments.rounds):
             times.append(interrupt(kind, f"/bucket/{kind}-{number}", proxy, arguments))
             run(*start)
-        print(f"  {kind}: median {statistics.median(times):.1f} s, from {min(times):.1f} to {max(times):.1f} s", flush=True)
+        listed, changed = map(statistics.median, zip(*times))
+        print(f"  {kind}: listed after {listed:.1f} s, and changed again after {changed:.1f} s (medians)", flush=True)
 
 
 if __name__ == "__main__":

@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ratis' log appender, with seven changes.
+ * Ratis' log appender, with eight changes.
  *
  * <p>It waits for a follower that is still starting ({@link StartingPeers}).
  *
@@ -33,6 +33,8 @@ import org.slf4j.LoggerFactory;
  * <p>It sends heartbeats until the follower has heard of a commit that it waits for ({@link
  * CommitNews}). One may not do: a heartbeat that is sent while entries are unanswered says nothing
  * of commits.
+ *
+ * <p>During a leadership transfer, it repeats the request to stand with each heartbeat.
  *
  * <p>It exchanges peer states with the follower ({@link PeerExchange}), and resumes where the log
  * of a rolled-back follower ends. Ratis never goes back behind an entry that was acknowledged, so
@@ -173,6 +175,9 @@ final class CadastreLogAppender extends GrpcLogAppender {
     peers.heardFollower(follower.getId().toString(), state);
     boolean success = reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS;
     compared = success;
+    if (success && lease.isSuspended(lease.nanoTime())) {
+      advanceTransfer(reply.getFollowerCommit());
+    }
     if (!success
         && state.getCondition() != PeerState.Condition.CONDITION_HEALTHY
         && reply.getNextIndex() <= follower.getMatchIndex()) {
@@ -185,6 +190,17 @@ final class CadastreLogAppender extends GrpcLogAppender {
       follower.setSnapshotIndex(RaftLog.INVALID_LOG_INDEX);
       follower.setNextIndex(reply.getNextIndex());
     }
+  }
+
+  /**
+   * Ratis asks the target of a transfer to stand only at the start, and when its match index rises.
+   * If that request or the acknowledgment of the last entry is lost, it refuses all writes until
+   * the transfer times out.
+   */
+  private void advanceTransfer(long followerCommit) {
+    // Both logs hold what both members have committed, and this index can commit nothing new.
+    getFollower().updateMatchIndex(Math.min(followerCommit, getRaftLog().getLastCommittedIndex()));
+    getLeaderState().onFollowerSuccessAppendEntries(getFollower());
   }
 
   private AppendEntriesRequestProto withPeerState(AppendEntriesRequestProto request) {

@@ -322,14 +322,23 @@ def run(fs: CadastreFileSystem, program: str) -> "subprocess.CompletedProcess[st
 
 
 @pytest.mark.parametrize("end", ["pass", "sys.exit(143)", "1 / 0"])
-def test_a_file_that_is_open_at_exit_is_reported_and_not_published(fs: CadastreFileSystem, place: Place, end: str) -> None:
+def test_a_file_that_is_open_at_exit_is_kept_only_where_the_store_keeps_it(fs: CadastreFileSystem, place: Place, end: str) -> None:
     fill(fs, place, "old")
     errors = run(fs, f"""
 file = fs.open("{place.path}/old", "w")
 file.write("new" * 10_000)
+file.write("end")
 {end}""").stderr
-    assert "/old was not written" in errors
-    assert files_in(fs, place) == {"old": "old"}
+    kept = place.path.startswith("/local") and end != "1 / 0"
+    assert ("/old was not written" in errors) != kept
+    assert files_in(fs, place) == {"old": "new" * 10_000 + "end" if kept else "old"}
+
+
+def test_a_short_text_file_that_is_open_at_exit_is_kept_on_a_disk(fs: CadastreFileSystem, local: Place) -> None:
+    done = run(fs, f"""
+file = fs.open("{local.path}/short", "w")
+file.write("new")""")
+    assert (done.stderr, files_in(fs, local)) == ("", {"short": "new"})
 
 
 def test_an_uncaught_exception_fails_only_the_writes_that_began_before_it(fs: CadastreFileSystem, local: Place) -> None:

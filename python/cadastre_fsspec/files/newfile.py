@@ -1,8 +1,10 @@
 """The file objects for writing."""
 
+import atexit
 import errno
 import io
 import logging
+import os
 import sys
 import threading
 import weakref
@@ -26,6 +28,7 @@ class _Upload:
         self._autocommit = autocommit
         self._path = draft.destination
         self.ending = Ending()
+        self._process = os.getpid()
         self.thread = threading.get_ident()
         self.settled = False
         self._discarded = False
@@ -39,13 +42,18 @@ class _Upload:
         if failure is not None:
             self.discard()
             _report_discarded(failure, self._path, ended_block=failure is failure_of_block)
-        elif sys.is_finalizing():  # Python does not say whether the program has failed, and s3fs cannot publish a file now either.
+        elif sys.is_finalizing():  # s3fs cannot publish a file now either.
             self.discard()
             _LOG.warning("%s was not written, because the program ended without closing it", self._path)
         elif self._autocommit:
             self.commit()
         else:
             self._end(self.out.close)
+
+    def is_kept_at_exit(self) -> bool:
+        """A disk or HDFS keeps the bytes of a file that a program never closes, and a bucket does not."""
+        return (self._autocommit and not (self.settled or self.interrupted or is_s3(self._draft.uri))
+                and self._process == os.getpid() and self.ending.failure() is None)
 
     def flush(self) -> None:
         """An object has no bytes in its store before it is complete."""
@@ -143,6 +151,19 @@ def _report_discarded(failure: BaseException, path: str, ended_block: bool) -> N
 _uploads: dict["weakref.ref[NewFile]", _Upload] = {}
 
 
+@atexit.register
+def _close_open_files() -> None:
+    """Finalizers run in any order once the interpreter shuts down, so a wrapper could still hold the end of a file."""
+    for reference, upload in list(_uploads.items()):
+        if (file := reference()) is not None and upload.is_kept_at_exit():
+            try:
+                file.finish()
+                if upload.wanted:
+                    file.close()
+            except Exception as error:
+                _LOG.warning("%s was never closed, and was not written: %s", file.path, error)
+
+
 class NewFile(io.BufferedIOBase):
     """A file that is being written. `close` publishes it, or `commit` in a transaction. A write that fails discards it."""
 
@@ -198,7 +219,7 @@ class NewFile(io.BufferedIOBase):
         self._wrappers.append(weakref.ref(wrapper))
 
     def finish(self) -> None:
-        """Prepares the commit of a transaction. A wrapper that is still open may hold the end of the file."""
+        """Prepares the commit of a file that the program has not closed. A wrapper may hold the end of the file."""
         for reference in reversed(self._wrappers):
             if wrapper := reference():
                 wrapper.close()

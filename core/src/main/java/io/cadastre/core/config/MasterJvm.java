@@ -17,6 +17,9 @@ import java.util.List;
  * compiler waits four times as long as by default, which saves a third of a start's CPU time. A
  * master that is out of memory exits.
  *
+ * <p>By default, the JVM collects the whole heap each time that its loaded classes have grown by
+ * two thirds. That can cost a new leader its term, so the first threshold is above all its classes.
+ *
  * <p>The JVM writes its own log while all threads are paused, so a blocked volume would stop the
  * master. Therefore that log is asynchronous.
  */
@@ -70,6 +73,7 @@ public final class MasterJvm {
         "-Xmx" + heap + "m",
         parallel ? "-XX:+UseParallelGC" : "-XX:+UseG1GC",
         parallel ? "-XX:NewRatio=1" : "-XX:MaxGCPauseMillis=100",
+        "-XX:MetaspaceSize=256m",
         "-XX:+AlwaysPreTouch",
         "-XX:+ExitOnOutOfMemoryError",
         "-Xlog:async");

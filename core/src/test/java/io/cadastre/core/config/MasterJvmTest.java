@@ -12,8 +12,8 @@ class MasterJvmTest {
   void localMastersAreSmallOnEveryMachine() {
     assertThat(String.join(" ", MasterJvm.DEFAULT_OPTIONS))
         .isEqualTo(
-            "-Xms512m -Xmx512m -XX:+UseParallelGC -XX:NewRatio=1 -XX:+AlwaysPreTouch"
-                + " -XX:+ExitOnOutOfMemoryError -Xlog:async"
+            "-Xms512m -Xmx512m -XX:+UseParallelGC -XX:NewRatio=1 -XX:MetaspaceSize=256m"
+                + " -XX:+AlwaysPreTouch -XX:+ExitOnOutOfMemoryError -Xlog:async"
                 + " -XX:CompileThresholdScaling=4 -Dcadastre.memory=1536MB");
   }
 

@@ -12,25 +12,15 @@
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-client</artifactId></dependency>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-journal</artifactId></dependency>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-cli</artifactId></dependency>
-    <!-- Run as processes of their own, and measured piece by piece with JMH. -->
+    <!-- The masters, which run as processes of their own. -->
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-server</artifactId></dependency>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-ufs-local</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
-    <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <annotationProcessorPaths combine.children="append">
-            <path><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><version>${jmh.version}</version></path>
-          </annotationProcessorPaths>
-        </configuration>
-      </plugin>
       <!-- The class path of scripts/bench, and of the checks that are written in Java. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

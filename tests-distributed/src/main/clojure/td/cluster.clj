@@ -2,7 +2,7 @@
   "A cluster of master processes on this machine, each with a directory, a configuration file, a temporary directory and
   logs of its own: start, stop, kill, pause, and who leads. Nothing here knows what is tested.
 
-  cluster: {:dir File :nodes {name {:name :dir :storage :conf :rpc \"host:port\" :process atom}} :class-path :java-options
+  cluster: {:dir File :nodes {name {:name :dir :storage :rpc \"host:port\" :process atom}} :class-path :java-options
             :disk :dir|:loop :networks?}
   With networks, nodes are places of td.net."
   (:require [clojure.java.io :as io]
@@ -12,7 +12,8 @@
             [td.log :as log]
             [td.namespace-client :as nc]
             [td.net :as net])
-  (:import (io.cadastre.client MetadataClient NodeAnswer)
+  (:import (io.cadastre.bench.cluster MasterHome)
+           (io.cadastre.client MetadataClient NodeAnswer)
            (io.cadastre.core.api.proto NodeInfo)
            (io.cadastre.journal.raft.storage NodeIdentity)
            (java.io File)
@@ -26,8 +27,7 @@
   "For masters that are started again and again beside their clients: what is compiled quickly serves them best."
   (conj default-java-options "-XX:TieredStopAtLevel=1"))
 
-(defn- properties! [^File file values]
-  (spit file (str/join (map (fn [[k v]] (str k "=" v "\n")) values))))
+(defn- master-home ^MasterHome [{:keys [^File dir]}] (MasterHome. (.toPath dir)))
 
 (defn- node [^File dir networks? place base]
   (let [name (str "m" place)
@@ -42,7 +42,6 @@
      :disk disk-dir
      :logs (io/file home "logs")
      :storage (io/file disk-dir "storage")
-     :conf (io/file home "master.properties")
      :armed (io/file home "armed")
      :raft-port base
      :rpc-port (+ base 1)
@@ -78,7 +77,7 @@
                       [(:name n) (customize n)]))
         first-ones (take (or beginners masters) (vals nodes))
         cluster-id (UUID/randomUUID)]
-    (doseq [{:keys [name ^File storage conf ^File armed] :as n} (vals nodes)
+    (doseq [{:keys [name ^File storage ^File armed] :as n} (vals nodes)
             :let [begins? (some #{n} first-ones)]]
       (.mkdirs ^File (:logs n))
       (.mkdirs armed)
@@ -88,17 +87,18 @@
       (when log-disk?
         (disk/make! (io/file (:dir n) "logs.img") (:logs n)))
       (format! {:id cluster-id} n (not begins?))
-      (properties! conf (merge {"cadastre.master.name" name
-                                "cadastre.master.storage.dir" (.getPath storage)
-                                "cadastre.cluster.members"
-                                (str/join "," (map place (if begins? first-ones (concat first-ones [n]))))}
-                               (when networks?
-                                 {"cadastre.master.bind.address" (:host n)
-                                  "cadastre.security.insecure.network" "true"})
-                               (when (seq failpoints)
-                                 {"cadastre.test.failpoints"
-                                  (str/join "," (for [point failpoints] (str point "=halt-once:" (io/file armed point))))})
-                               properties)))
+      (.configure (master-home n)
+                  (merge {"cadastre.master.name" name
+                          "cadastre.master.storage.dir" (.getPath storage)
+                          "cadastre.cluster.members"
+                          (str/join "," (map place (if begins? first-ones (concat first-ones [n]))))}
+                         (when networks?
+                           {"cadastre.master.bind.address" (:host n)
+                            "cadastre.security.insecure.network" "true"})
+                         (when (seq failpoints)
+                           {"cadastre.test.failpoints"
+                            (str/join "," (for [point failpoints] (str point "=halt-once:" (io/file armed point))))})
+                         properties)))
     (when networks? (net/make! (vals nodes)))
     {:dir dir
      :id cluster-id
@@ -114,25 +114,6 @@
 
 ;; ---- processes
 
-(defn- wipe! [^File dir]
-  (doseq [^File file (reverse (file-seq dir))] (.delete file)))
-
-(defn- command [{:keys [class-path java-options]} {:keys [name conf dir wrapper installation] :as n}]
-  (concat (net/entering n)
-          wrapper
-          [(str (System/getProperty "java.home") "/bin/java")]
-          java-options
-          (:java-options n)
-          (when (and (not installation) (= class-path installation/class-path)) @installation/archive-options)
-          ["-Dfile.encoding=UTF-8"
-           "-Dsun.jnu.encoding=UTF-8"
-           (str "-Djava.io.tmpdir=" (io/file dir "tmp"))
-           (str "-Dcadastre.logs.dir=" (io/file dir "logs"))
-           (str "-Dcadastre.node=" name)
-           (if installation (installation/log-option (io/file installation "conf" "log4j2.xml")) (installation/log-option))
-           "-cp" (if installation (str installation "/lib/*:" installation "/lib/ufs/local/*") class-path)
-           "io.cadastre.server.bootstrap.ServerMain" "--conf" (str conf)]))
-
 (defn started
   "The nodes that take part: of those that are to join, or have left, only who has been started."
   [cluster]
@@ -142,19 +123,17 @@
 
 (defn start!
   "Starts a master that does not run; does not wait for it."
-  [cluster {:keys [name ^File dir process] :as n}]
+  [{:keys [class-path java-options environment]} {:keys [name process wrapper installation] :as n}]
   (assert (not (alive? n)) (str name " runs already"))
-  ;; A killed process leaves its native libraries behind.
-  (wipe! (io/file dir "tmp"))
-  (.mkdirs (io/file dir "tmp"))
-  (let [out (io/file dir "logs" "out.log")
-        builder (doto (ProcessBuilder. ^java.util.List (vec (command cluster n)))
-                  (.directory dir)
-                  (.redirectErrorStream true)
-                  (.redirectOutput (java.lang.ProcessBuilder$Redirect/appendTo out)))]
-    (.putAll (.environment builder) (merge {"LC_ALL" "C.UTF-8"} (:environment cluster) (:environment n)))
-    (reset! process (.start builder))
-    (spit (io/file dir "pid") (.pid ^Process @process))
+  (let [options (concat java-options
+                        (:java-options n)
+                        (when (and (not installation) (= class-path installation/class-path)) @installation/archive-options)
+                        [(if installation (installation/log-option (io/file installation "conf" "log4j2.xml")) (installation/log-option))])]
+    (reset! process (.start (master-home n)
+                            (vec (concat (net/entering n) wrapper))
+                            (vec options)
+                            (if installation (str installation "/lib/*:" installation "/lib/ufs/local/*") class-path)
+                            (merge {} environment (:environment n))))
     (log/info "started" name "pid" (.pid ^Process @process))))
 
 (defn- signal! [{:keys [process]} signal]

@@ -5,7 +5,7 @@
             [td.cluster :as cluster])
   (:import (java.io File)))
 
-(def ^:private stop-it "kill -TERM $(cat %s/{name}/pid)")
+(def ^:private stop-it "kill -TERM $(cat %s/{name}/master.pid)")
 
 (defn- start-again!
   "As a service manager does; a master that was told to stop ends with 0."

@@ -12,11 +12,9 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.StringJoiner;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -29,7 +27,6 @@ import java.util.stream.Stream;
  * directory. They end with this JVM at the latest. For one thread.
  */
 public final class ProcessCluster implements AutoCloseable {
-  private static final String MAIN = "io.cadastre.server.bootstrap.ServerMain";
   private static final int PORTS_PER_MASTER = 10;
   private static final Duration SERVES_WITHIN = Duration.ofMinutes(10);
   private static final long METRIC_PAUSE_MILLIS = 200;
@@ -66,8 +63,7 @@ public final class ProcessCluster implements AutoCloseable {
   public void format() throws IOException {
     UUID clusterId = UUID.randomUUID();
     for (String name : ports.keySet()) {
-      Files.createDirectories(home(name).resolve("logs"));
-      Files.createDirectories(home(name).resolve("tmp"));
+      Files.createDirectories(home(name).directory());
       NodeIdentity.format(storage(name), name, clusterId, false);
       configure(name, Map.of());
     }
@@ -85,9 +81,7 @@ public final class ProcessCluster implements AutoCloseable {
     all.put("cadastre.cluster.members", members());
     all.putAll(configuration);
     all.putAll(own);
-    StringJoiner lines = new StringJoiner("\n", "", "\n");
-    all.forEach((key, value) -> lines.add(key + "=" + value));
-    Files.writeString(home(name).resolve("cadastre.properties"), lines.toString());
+    home(name).configure(all);
   }
 
   private String members() {
@@ -115,26 +109,11 @@ public final class ProcessCluster implements AutoCloseable {
 
   /** Starts one that does not run; does not wait for it. */
   public void start(String name) throws IOException {
-    Path home = home(name);
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(jvmOptions);
-    command.addAll(archive.options());
-    command.add("-Djava.io.tmpdir=" + home.resolve("tmp"));
-    command.add("-Dcadastre.logs.dir=" + home.resolve("logs"));
-    command.add("-Dcadastre.node=" + name);
-    command.addAll(logging());
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), MAIN));
-    command.addAll(List.of("--conf", home.resolve("cadastre.properties").toString()));
-    command.replaceAll(word -> word.replace("@NODE@", name));
-    ProcessBuilder builder =
-        new ProcessBuilder(command)
-            .directory(home.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(
-                ProcessBuilder.Redirect.appendTo(home.resolve("logs/out.log").toFile()));
-    builder.environment().put("LC_ALL", "C.UTF-8");
-    processes.put(name, builder.start());
+    List<String> options =
+        Stream.of(jvmOptions, archive.options(), logging()).flatMap(List::stream).toList();
+    processes.put(
+        name,
+        home(name).start(List.of(), options, System.getProperty("java.class.path"), Map.of()));
   }
 
   /**
@@ -170,8 +149,7 @@ public final class ProcessCluster implements AutoCloseable {
     client.withTimeout(SERVES_WITHIN).getStatus("/");
     processes.forEach((name, process) -> {
       if (!process.isAlive()) {
-        throw new IllegalStateException(
-            "Master " + name + " has ended; see " + home(name).resolve("logs"));
+        throw new IllegalStateException("Master " + name + " has ended; see " + home(name).logs());
       }
     });
     return Duration.ofNanos(System.nanoTime() - start);
@@ -248,17 +226,17 @@ public final class ProcessCluster implements AutoCloseable {
 
   /** The lines of a master's log that contain this text, including those before its restarts. */
   public List<String> logLines(String name, String text) throws IOException {
-    try (Stream<String> lines = Files.lines(home(name).resolve("logs").resolve(name + ".log"))) {
+    try (Stream<String> lines = Files.lines(home(name).logs().resolve(name + ".log"))) {
       return lines.filter(line -> line.contains(text)).toList();
     }
   }
 
   public Path storage(String name) {
-    return home(name).resolve("data");
+    return home(name).directory().resolve("data");
   }
 
-  private Path home(String name) {
-    return directory.resolve(name);
+  private MasterHome home(String name) {
+    return new MasterHome(directory.resolve(name));
   }
 
   /** Stops what still runs. The directory stays. */

@@ -16,6 +16,7 @@
 
   <modules>
     <module>core</module>
+    <module>daemon</module>
     <module>journal</module>
     <module>ufs</module>
     <module>client</module>
@@ -85,7 +86,6 @@
     <awaitility.version>4.4.1</awaitility.version>
     <asm.version>9.11.1</asm.version>
     <archunit.version>1.5.1</archunit.version>
-    <jmh.version>1.37</jmh.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <s3proxy.version>4.4.0</s3proxy.version>
     <elasticmq.version>1.7.1</elasticmq.version>
@@ -155,6 +155,9 @@
       </dependency>
       <dependency><groupId>com.bucket4j</groupId><artifactId>bucket4j_jdk17-core</artifactId><version>${bucket4j.version}</version></dependency>
       <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>${caffeine.version}</version></dependency>
+      <!-- The S3 store uses the version that the Hadoop jar contains, so that the bill of materials covers both. -->
+      <dependency><groupId>org.apache.httpcomponents.core5</groupId><artifactId>httpcore5</artifactId><version>${httpcore.version}</version></dependency>
+      <dependency><groupId>org.apache.httpcomponents.core5</groupId><artifactId>httpcore5-h2</artifactId><version>${httpcore.version}</version></dependency>
       <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><version>${metrics.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId><version>${commons-io.version}</version></dependency>
@@ -174,8 +177,6 @@
       <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>${awaitility.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
       <dependency><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId><version>${asm.version}</version></dependency>
-      <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
-      <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
       <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-api</artifactId><version>${hadoop.version}</version></dependency>
       <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-runtime</artifactId><version>${hadoop.version}</version></dependency>
@@ -196,6 +197,7 @@
       <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-ufs-testing</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-client-hadoop</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-daemon</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-gateway</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-server</artifactId><version>${project.version}</version></dependency>

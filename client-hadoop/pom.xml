@@ -16,7 +16,7 @@
   <dependencies>
     <!-- Optional, because the jar contains them. They must run on Java 8, which Jackson 3 does not. -->
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version><optional>true</optional></dependency>
-    <dependency><groupId>org.apache.httpcomponents.core5</groupId><artifactId>httpcore5</artifactId><version>${httpcore.version}</version><optional>true</optional></dependency>
+    <dependency><groupId>org.apache.httpcomponents.core5</groupId><artifactId>httpcore5</artifactId><optional>true</optional></dependency>
     <!-- Provided: the engine has its own. -->
     <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-api</artifactId><version>${hadoop.oldest.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-runtime</artifactId><version>${hadoop.oldest.version}</version><scope>test</scope></dependency>

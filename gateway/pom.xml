@@ -9,10 +9,8 @@
   <artifactId>cadastre-gateway</artifactId>
   <dependencies>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-client</artifactId></dependency>
+    <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-daemon</artifactId></dependency>
     <dependency><groupId>com.fasterxml</groupId><artifactId>aalto-xml</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId></dependency>
-    <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-core</artifactId></dependency>
-    <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-slf4j2-impl</artifactId></dependency>
     <!-- Provided: the SDK is installed only in lib/ufs/s3, which bin/cadastre adds to a gateway's class path. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>

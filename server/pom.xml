@@ -12,14 +12,12 @@
   </properties>
   <dependencies>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-core</artifactId></dependency>
+    <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-daemon</artifactId></dependency>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-journal</artifactId></dependency>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-ufs-spi</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId></dependency>
     <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
     <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId></dependency>
-    <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-core</artifactId></dependency>
-    <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-slf4j2-impl</artifactId></dependency>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-ufs-local</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-ufs-testing</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-client</artifactId><scope>test</scope></dependency>

@@ -15,6 +15,7 @@
             [td.wire :as wire])
   (:import (io.cadastre.core.api.proto CallRequest CallResponse ErrorInfo FileStatus GetStatus ListPage ListRequest ReadLevel
                                        ServedAt)
+           (io.cadastre.core.block FrameReader Frames)
            (io.grpc ManagedChannel Status$Code StatusRuntimeException)))
 
 (def ^:private sessions 4)
@@ -41,6 +42,7 @@
       (.setSessionIndex (long seen))
       (.setBoundMillis (int (or bound-ms 0)))
       (.setTimeoutMillis (int timeout-ms))
+      (.setBlockVersion Frames/VERSION)
       (.setPath path)
       (.setRecursive (boolean recursive?))
       .build))
@@ -68,7 +70,7 @@
       (refused operation (.getError failed))
       (answered operation
                 (.getServed ^ListPage (first pages))
-                (into {} (comp (mapcat #(.getEntriesList ^ListPage %)) (map named)) pages)))))
+                (into {} (comp (mapcat #(FrameReader/entries %)) (map named)) pages)))))
 
 (defn- read-at [^ManagedChannel channel {:keys [f] :as operation} seen]
   (try

@@ -25,6 +25,7 @@ import io.cadastre.core.api.proto.SyncFailure;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.inode.proto.Xattr;
+import io.cadastre.core.testing.TestBlocks;
 import io.cadastre.core.version.Releases;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -89,8 +90,8 @@ final class ClusterCommandsTest {
 
   @Test
   void listsPageByPage() {
-    master.pages.add(ListPage.newBuilder().addEntries(directory("d")).build());
-    master.pages.add(ListPage.newBuilder().addEntries(file("f", 7)).setLast(true).build());
+    master.pages.add(TestBlocks.page(directory("d")).build());
+    master.pages.add(TestBlocks.page(file("f", 7)).setLast(true).build());
 
     Result result = cli.run("fs", "ls", "/a", "--sync-interval", "0", "--load-type", "always");
 
@@ -109,9 +110,8 @@ final class ClusterCommandsTest {
 
   @Test
   void aLongListingMayContinueOnANewerStateAndSaysSoOnce() {
-    ListPage.Builder page = ListPage.newBuilder().addEntries(file("f", 7)).setNewerView(true);
-    master.pages.add(page.build());
-    master.pages.add(page.setEntries(0, file("g", 7)).setLast(true).build());
+    master.pages.add(TestBlocks.page(file("f", 7)).setNewerView(true).build());
+    master.pages.add(TestBlocks.page(file("g", 7)).setNewerView(true).setLast(true).build());
 
     for (Result result :
         new Result[] {cli.run("fs", "ls", "-R", "/a"), cli.run("fs", "find", "/a")}) {
@@ -123,7 +123,7 @@ final class ClusterCommandsTest {
 
   @Test
   void aFileListsAsItself() {
-    master.pages.add(ListPage.newBuilder().addEntries(file("f", 7)).setLast(true).build());
+    master.pages.add(TestBlocks.page(file("f", 7)).setLast(true).build());
     answer(status(file("f", 7)));
 
     assertThat(cli.run("fs", "ls", "/a/f").out()).endsWith(" /a/f\n");
@@ -146,11 +146,11 @@ final class ClusterCommandsTest {
   @Test
   void findFilters() {
     master.pages.add(
-        ListPage.newBuilder()
-            .addEntries(directory("logs").toBuilder().setPath("/a/logs"))
-            .addEntries(file("b.log", 2_000).toBuilder().setPath("/a/logs/b.log"))
-            .addEntries(file("c.log", 10).toBuilder().setPath("/a/logs/c.log"))
-            .addEntries(file("b.txt", 9_000).toBuilder().setPath("/a/logs/b.txt"))
+        TestBlocks.page(
+                directory("logs").toBuilder().setPath("/a/logs"),
+                file("b.log", 2_000).toBuilder().setPath("/a/logs/b.log"),
+                file("c.log", 10).toBuilder().setPath("/a/logs/c.log"),
+                file("b.txt", 9_000).toBuilder().setPath("/a/logs/b.txt"))
             .setLast(true)
             .build());
 
@@ -164,12 +164,7 @@ final class ClusterCommandsTest {
 
   @Test
   void duAddsUpDirectories() {
-    master.pages.add(
-        ListPage.newBuilder()
-            .addEntries(directory("d"))
-            .addEntries(file("f", 7))
-            .setLast(true)
-            .build());
+    master.pages.add(TestBlocks.page(directory("d"), file("f", 7)).setLast(true).build());
     answer(CallResponse.newBuilder().setCount(CountResult.newBuilder().setBytes(1_536)));
 
     assertThat(cli.run("fs", "du", "-h", "/a").lines())
@@ -182,10 +177,10 @@ final class ClusterCommandsTest {
   @Test
   void duCountsOnlyDirectoriesThatAreListedWithoutTotals() {
     master.pages.add(
-        ListPage.newBuilder()
-            .addEntries(directory("d").toBuilder().setTotals(CountResult.newBuilder().setBytes(9)))
-            .addEntries(directory("e"))
-            .addEntries(directory("empty").toBuilder().setTotals(CountResult.getDefaultInstance()))
+        TestBlocks.page(
+                directory("d").toBuilder().setTotals(CountResult.newBuilder().setBytes(9)),
+                directory("e"),
+                directory("empty").toBuilder().setTotals(CountResult.getDefaultInstance()))
             .setLast(true)
             .build());
     answer(CallResponse.newBuilder().setCount(CountResult.newBuilder().setBytes(5)));
@@ -198,10 +193,10 @@ final class ClusterCommandsTest {
   @Test
   void findSendsItsLowerBoundAndFiltersWhatTheMasterDidNotSkip() {
     master.pages.add(
-        ListPage.newBuilder()
-            .addEntries(directory("timeless").toBuilder().clearMtimeMillis().setPath("/a/timeless"))
-            .addEntries(file("old", 1).toBuilder().setMtimeMillis(4_999_000).setPath("/a/old"))
-            .addEntries(file("new", 1).toBuilder().setMtimeMillis(5_000_000).setPath("/a/new"))
+        TestBlocks.page(
+                directory("timeless").toBuilder().clearMtimeMillis().setPath("/a/timeless"),
+                file("old", 1).toBuilder().setMtimeMillis(4_999_000).setPath("/a/old"),
+                file("new", 1).toBuilder().setMtimeMillis(5_000_000).setPath("/a/new"))
             .setLast(true)
             .build());
 
@@ -214,12 +209,7 @@ final class ClusterCommandsTest {
 
   @Test
   void duLeavesOutWhatHasGoneSinceItWasListed() {
-    master.pages.add(
-        ListPage.newBuilder()
-            .addEntries(directory("d"))
-            .addEntries(directory("gone"))
-            .setLast(true)
-            .build());
+    master.pages.add(TestBlocks.page(directory("d"), directory("gone")).setLast(true).build());
     master.answer =
         call ->
             call.getCount().getPath().equals("/a/gone")
@@ -235,12 +225,7 @@ final class ClusterCommandsTest {
   void anAnswerThatMayBeStaleIsSaidOnce() {
     master.staleReason = "the store\u001b hangs";
     String warning = "Warning: this result may be stale: the store? hangs\n";
-    master.pages.add(
-        ListPage.newBuilder()
-            .addEntries(directory("d"))
-            .addEntries(directory("e"))
-            .setLast(true)
-            .build());
+    master.pages.add(TestBlocks.page(directory("d"), directory("e")).setLast(true).build());
     answer(CallResponse.newBuilder().setCount(CountResult.newBuilder().setBytes(5)));
     assertThat(cli.run("fs", "du", "--allow-stale", "/a").err()).isEqualTo(warning);
     assertThat(cli.run("fs", "du", "-s", "--allow-stale", "/a").err()).isEqualTo(warning);

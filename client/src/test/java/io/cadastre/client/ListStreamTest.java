@@ -14,10 +14,12 @@ import io.cadastre.core.api.proto.ServedAt;
 import io.cadastre.core.config.ReadFrom;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.testing.TestBlocks;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -45,15 +47,13 @@ final class ListStreamTest {
   }
 
   private static ListPage page(int number, boolean last) {
-    ListPage.Builder page =
-        ListPage.newBuilder()
-            .setServed(ServedAt.newBuilder().setStateIndex(77).setTerm(1).setNode("m1"))
-            .setResumeToken(ByteString.copyFromUtf8(Integer.toString(number)))
-            .setLast(last);
-    for (int i = 0; i < PAGE_ENTRIES; i++) {
-      page.addEntries(FileStatus.newBuilder().setName(String.format("%05d-%03d", number, i)));
-    }
-    return page.build();
+    FileStatus.Builder[] entries = new FileStatus.Builder[PAGE_ENTRIES];
+    Arrays.setAll(entries, i -> FileStatus.newBuilder().setName("%05d-%03d".formatted(number, i)));
+    return TestBlocks.page(entries)
+        .setServed(ServedAt.newBuilder().setStateIndex(77).setTerm(1).setNode("m1"))
+        .setResumeToken(ByteString.copyFromUtf8(Integer.toString(number)))
+        .setLast(last)
+        .build();
   }
 
   private static int firstPage(ListRequest request) {

@@ -18,6 +18,7 @@ import io.cadastre.core.config.ReadFrom;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.testing.ManualTimeSource;
+import io.cadastre.core.testing.TestBlocks;
 import io.cadastre.core.time.TimeSource;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -69,9 +70,8 @@ final class ReplicaReadsTest {
   }
 
   private static ListPage page(String node, boolean last) {
-    return ListPage.newBuilder()
+    return TestBlocks.page(FileStatus.newBuilder().setName("x"))
         .setServed(ServedAt.newBuilder().setStateIndex(9).setEpoch(1).setNode(node))
-        .addEntries(FileStatus.newBuilder().setName("x"))
         .setResumeToken(ListToken.newBuilder().setNode(node).setSent(1).build().toByteString())
         .setLast(last)
         .build();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.api.proto.ListPage;
 import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.testing.TestBlocks;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -60,10 +61,7 @@ final class ShortListingsTest {
   }
 
   private static ListPage page(String name) {
-    return ListPage.newBuilder()
-        .addEntries(FileStatus.newBuilder().setName(name))
-        .setLast(true)
-        .build();
+    return TestBlocks.page(FileStatus.newBuilder().setName(name)).setLast(true).build();
   }
 
   /** The name of the only entry, which says how it was served. */

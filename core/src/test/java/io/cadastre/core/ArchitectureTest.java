@@ -109,14 +109,6 @@ class ArchitectureTest {
   static final ArchRule TOKEN = onlyImports("io.cadastre.core.token", "io.cadastre.core.config");
 
   @ArchTest
-  static final ArchRule METRICS =
-      onlyImports(
-          "io.cadastre.core.metrics",
-          "com.codahale.metrics..",
-          "com.sun.management",
-          "org.slf4j..");
-
-  @ArchTest
   static final ArchRule INODE =
       onlyImports(
           "io.cadastre.core.inode",

@@ -1,8 +1,8 @@
 package io.cadastre.gateway;
 
 import io.cadastre.core.json.Json;
-import io.cadastre.core.metrics.MetricNames;
-import io.cadastre.core.metrics.Metrics;
+import io.cadastre.daemon.metrics.MetricNames;
+import io.cadastre.daemon.metrics.Metrics;
 import java.net.InetSocketAddress;
 import java.util.HexFormat;
 import java.util.List;

@@ -4,8 +4,8 @@ import io.cadastre.core.memory.MemoryBound;
 import io.cadastre.core.memory.MemoryBudget;
 import io.cadastre.core.memory.MemoryPool;
 import io.cadastre.core.memory.UnreadBytes;
-import io.cadastre.core.metrics.MetricNames;
-import io.cadastre.core.metrics.Metrics;
+import io.cadastre.daemon.metrics.MetricNames;
+import io.cadastre.daemon.metrics.Metrics;
 
 /**
  * The bounds that all exchanges share. Thread-safe.

@@ -7,12 +7,12 @@ import io.cadastre.core.api.proto.GatewayInfo;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.core.logging.Logs;
-import io.cadastre.core.metrics.MetricNames;
-import io.cadastre.core.metrics.Metrics;
-import io.cadastre.core.metrics.ProcessMetrics;
 import io.cadastre.core.thread.Threads;
 import io.cadastre.core.version.Build;
+import io.cadastre.daemon.logging.Logs;
+import io.cadastre.daemon.metrics.MetricNames;
+import io.cadastre.daemon.metrics.Metrics;
+import io.cadastre.daemon.metrics.ProcessMetrics;
 import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
@@ -28,8 +28,8 @@ public final class Gateway implements AutoCloseable {
   private static final int RELOAD_SECONDS = 5;
 
   /**
-   * For name lookups, credentials, TLS handshakes and metrics. A connection has one such task at a
-   * time, which bounds the queue.
+   * For name lookups, credentials and metrics. A connection has one such task at a time, which
+   * bounds the queue.
    */
   private final ExecutorService blocking =
       Executors.newFixedThreadPool(8, Threads.numbered("gateway-blocking"));
@@ -37,7 +37,7 @@ public final class Gateway implements AutoCloseable {
   private final ScheduledExecutorService upkeep =
       Threads.scheduler(2, Threads.numbered("gateway-upkeep"));
   private final Endpoint endpoint;
-  private final Listener listener;
+  private final ClientConnections clients;
 
   /**
    * Opens the port. The cluster and the store need not be reachable yet.
@@ -73,10 +73,10 @@ public final class Gateway implements AutoCloseable {
     Router router =
         new Router(
             configuration.get(ConfigKeys.GATEWAY_DOMAIN), keys, mounts, store, monitor, metrics);
-    listener = new Listener(configuration, router, metrics, blocking);
+    clients = new ClientConnections(configuration, router, metrics);
     GatewayInfo self =
         GatewayInfo.newBuilder()
-            .setUrl(listener.announcedUrl())
+            .setUrl(clients.announcedUrl())
             .setVersion(Build.VERSION)
             .setStore(endpoint.name())
             .setStartedMillis(System.currentTimeMillis())
@@ -87,7 +87,7 @@ public final class Gateway implements AutoCloseable {
 
   /** The endpoint for S3 clients. */
   public URI url() {
-    return listener.url();
+    return clients.url();
   }
 
   @Override
@@ -97,7 +97,7 @@ public final class Gateway implements AutoCloseable {
 
   @Override
   public void close() {
-    listener.close();
+    clients.close();
     upkeep.shutdownNow();
     blocking.shutdownNow();
   }

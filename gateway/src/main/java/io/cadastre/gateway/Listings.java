@@ -2,8 +2,8 @@ package io.cadastre.gateway;
 
 import io.cadastre.core.api.proto.KeyPage;
 import io.cadastre.core.bucket.KeyOrder;
-import io.cadastre.core.metrics.MetricNames;
-import io.cadastre.core.metrics.Metrics;
+import io.cadastre.daemon.metrics.MetricNames;
+import io.cadastre.daemon.metrics.Metrics;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.codahale.metrics.Counting;
 import io.cadastre.core.api.proto.GatewayInfo;
-import io.cadastre.core.metrics.MetricName;
-import io.cadastre.core.metrics.MetricNames;
-import io.cadastre.core.metrics.Metrics;
-import io.cadastre.core.metrics.PrometheusText;
+import io.cadastre.daemon.metrics.MetricName;
+import io.cadastre.daemon.metrics.MetricNames;
+import io.cadastre.daemon.metrics.Metrics;
+import io.cadastre.daemon.metrics.PrometheusText;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

@@ -2,7 +2,7 @@ package io.cadastre.gateway;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.core.metrics.Metrics;
+import io.cadastre.daemon.metrics.Metrics;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;

@@ -21,7 +21,7 @@ final class Tls {
   private Tls() {}
 
   /** Returns empty if no certificate is configured. Changed files apply to new connections. */
-  static Optional<SslContext> forClients(Configuration configuration) {
+  static Optional<ReloadingTls> forClients(Configuration configuration) {
     Optional<Path> certificate = configuration.get(ConfigKeys.GATEWAY_TLS_CERTIFICATE);
     Optional<Path> key = configuration.get(ConfigKeys.GATEWAY_TLS_KEY);
     if (certificate.isEmpty() && key.isEmpty()) {
@@ -30,8 +30,8 @@ final class Tls {
     try {
       // The gateway verifies no client certificates, so its own certificate serves as the CA.
       TlsFiles files = new TlsFiles(certificate, key, certificate.or(() -> key).orElseThrow());
-      return Optional.of(SslContextBuilder.forServer(new ReloadingTls(files).keyManager()).build());
-    } catch (MetadataException | SSLException e) {
+      return Optional.of(new ReloadingTls(files));
+    } catch (MetadataException e) {
       String message =
           e.getMessage()
               .replace(ConfigKeys.TLS_CA.name(), ConfigKeys.TLS_CERTIFICATE.name())

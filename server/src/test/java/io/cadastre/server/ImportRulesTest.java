@@ -147,6 +147,8 @@ class ImportRulesTest {
 
   @ArchTest static final ArchRule UFS = seesOnly("io.cadastre.ufs..", "io.cadastre.core..");
 
+  @ArchTest static final ArchRule DAEMON = seesOnly("io.cadastre.daemon..", "io.cadastre.core..");
+
   @ArchTest static final ArchRule CLIENT = seesOnly("io.cadastre.client..", "io.cadastre.core..");
 
   @ArchTest
@@ -188,6 +190,7 @@ class ImportRulesTest {
       seesOnly(
           "io.cadastre.server..",
           "io.cadastre.core..",
+          "io.cadastre.daemon..",
           "io.cadastre.journal..",
           "io.cadastre.ufs.spi..",
           "io.cadastre.ufs.decorate..",
@@ -257,11 +260,14 @@ class ImportRulesTest {
 
   @ArchTest
   static final ArchRule NETTY =
-      onlyIn(List.of("io.cadastre.server.api.http.transport.."), "io.netty..");
+      onlyIn(
+          List.of("io.cadastre.server.api.http.transport..", "io.cadastre.daemon.net.."),
+          "io.netty..");
 
   @ArchTest
   static final ArchRule HTTP_TRANSPORT =
-      seesOnly("io.cadastre.server.api.http.transport..", "io.cadastre.core..");
+      seesOnly(
+          "io.cadastre.server.api.http.transport..", "io.cadastre.core..", "io.cadastre.daemon..");
 
   /** The protocols are independent of each other; what they share is in a lower layer. */
   @ArchTest
@@ -359,13 +365,6 @@ class ImportRulesTest {
   static final ArchRule JNA =
       onlyIn(List.of("io.cadastre.core.file..", "io.cadastre.ufs.testing.."), "com.sun.jna..");
 
-  /** It needs Log4j's core, which is optional for the users of the module core. */
-  @ArchTest
-  static final ArchRule LOGGING =
-      onlyIn(
-          List.of("io.cadastre.core.logging..", "io.cadastre.server..", "io.cadastre.gateway.."),
-          "io.cadastre.core.logging..");
-
   @ArchTest
   static final ArchRule AZURE =
       onlyIn(List.of("io.cadastre.ufs.azure.."), "com.azure..", "reactor..");
@@ -376,7 +375,7 @@ class ImportRulesTest {
   /** The rules say nothing if there is nothing to look at. */
   @ArchTest
   static void allModulesAreLookedAt(JavaClasses classes) {
-    for (String module : List.of("core", "journal", "ufs", "client", "server")) {
+    for (String module : List.of("core", "daemon", "journal", "ufs", "client", "server")) {
       assertThat(classes.stream().filter(resideInAPackage("io.cadastre." + module + "..")))
           .as(module)
           .isNotEmpty();

@@ -21,7 +21,9 @@ public enum Column {
   public static final List<Column> ALL = List.of(values());
 
   final int tag;
-  private final int statusField;
+
+  /** The number of its field in {@link FileStatus}. */
+  final int statusField;
 
   @SuppressWarnings("ImmutableEnumChecker") // From List.of.
   private final List<String> jsonNames;
@@ -30,11 +32,6 @@ public enum Column {
     this.tag = tag;
     this.statusField = statusField;
     this.jsonNames = List.of(jsonNames);
-  }
-
-  /** The number of its field in {@link FileStatus}. */
-  public int statusField() {
-    return statusField;
   }
 
   /** The columns that these fields need. */

@@ -22,14 +22,11 @@ public final class FrameReader {
   private FrameReader() {}
 
   /**
-   * The entries of a page, whether it has them as blocks or one by one.
+   * The entries of a page.
    *
    * @throws MetadataException INTERNAL if the blocks are damaged or incomplete
    */
   public static List<FileStatus> entries(ListPage page) {
-    if (page.getBlocks().isEmpty() && page.getBlockEntries() == 0) {
-      return page.getEntriesList();
-    }
     List<FileStatus> entries = new ArrayList<>();
     ByteBuffer in = page.getBlocks().asReadOnlyByteBuffer().order(ByteOrder.LITTLE_ENDIAN);
     CRC32 checksum = new CRC32();

@@ -51,7 +51,7 @@ public final class FrameWriter {
   /** For HTTP: these fields, with styles in JSON. */
   public static FrameWriter ofFields(OutputStream out, EntryFields fields) {
     return new FrameWriter(
-        out, Column.of(fields), fields.has("fingerprint"), new StatusLines("/", fields));
+        out, Column.of(fields), fields.has("fingerprint"), new StatusLines(fields));
   }
 
   /** For gRPC: all fields, with styles in protobuf. */

@@ -41,9 +41,11 @@ public final class Texts {
     return starts[index + 1] - starts[index] - 1;
   }
 
-  /** Copies a text into an array that has room for it. */
-  public void copy(int index, byte[] into, int offset) {
-    System.arraycopy(bytes, starts[index], into, offset, length(index));
+  /** A prefix, followed by a text in UTF-8. */
+  byte[] utf8(byte[] prefix, int index) {
+    byte[] text = Arrays.copyOf(prefix, prefix.length + length(index));
+    System.arraycopy(bytes, starts[index], text, prefix.length, length(index));
+    return text;
   }
 
   int bytes(int from, int to) {

@@ -22,7 +22,7 @@ import tools.jackson.core.util.Separators.Spacing;
  * Writes the values of {@link Json} with Jackson. It is a class of its own, so that a command loads
  * Jackson only if it prints JSON. Thread-safe.
  */
-final class JsonWriter {
+public final class JsonWriter {
   private static final JsonFactory FACTORY =
       JsonFactory.builder()
           .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
@@ -33,7 +33,7 @@ final class JsonWriter {
   private JsonWriter() {}
 
   /** A generator of UTF-8. Closing it leaves the stream open. */
-  static JsonGenerator open(OutputStream to) {
+  public static JsonGenerator open(OutputStream to) {
     return FACTORY.createGenerator(ObjectWriteContext.empty(), to);
   }
 
@@ -73,24 +73,21 @@ final class JsonWriter {
   /** Writes a value like {@link #compact}, to a generator from {@link #open}. */
   static JsonGenerator value(JsonGenerator out, Object value) {
     return switch (value) {
-      case String text -> {
-        byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
-        yield string(out, utf8, 0, utf8.length);
-      }
+      case String text -> string(out, text.getBytes(StandardCharsets.UTF_8));
       case Number _, Boolean _ -> write(out, value);
       case null, default -> out.writeRawValue(compact(value));
     };
   }
 
   /** The same for a string in UTF-8. */
-  static JsonGenerator string(JsonGenerator out, byte[] utf8, int from, int length) {
-    for (int i = from; i < from + length; i++) {
+  static JsonGenerator string(JsonGenerator out, byte[] utf8) {
+    for (byte unit : utf8) {
       // This includes all that is not ASCII, because bytes are signed.
-      if (utf8[i] < ' ' || utf8[i] == '"' || utf8[i] == '\\' || utf8[i] == HiddenCharacters.DEL) {
-        return out.writeRawValue(compact(new String(utf8, from, length, StandardCharsets.UTF_8)));
+      if (unit < ' ' || unit == '"' || unit == '\\' || unit == HiddenCharacters.DEL) {
+        return out.writeRawValue(compact(new String(utf8, StandardCharsets.UTF_8)));
       }
     }
-    return out.writeRawUTF8String(utf8, from, length);
+    return out.writeRawUTF8String(utf8, 0, utf8.length);
   }
 
   private static JsonGenerator write(JsonGenerator out, Object value) {

@@ -3,13 +3,11 @@ package io.cadastre.core.json;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import io.cadastre.core.api.proto.FileStatus;
-import io.cadastre.core.api.proto.ListPage;
 import io.cadastre.core.inode.proto.InodeAcl;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.inode.proto.Xattr;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -21,12 +19,13 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.io.SerializedString;
 
 /**
- * Writes the entries of a serialized page as JSON lines, without parsing them into messages. The
- * lines equal those of {@link StatusJson}, at half the cost of a listing. An instance serves one
- * listing, on one thread.
+ * Writes serialized statuses as JSON lines, without parsing them into messages. The lines equal
+ * those of {@link StatusJson}, at half the cost. Used by one thread.
  */
 public final class StatusLines {
   private static final int LINE_BYTES = 768;
+  private static final int FIELD_NUMBERS = 32;
+  private static final byte[] EMPTY = {};
 
   private static final SerializedString PATH = new SerializedString("path");
   private static final SerializedString[] NAMES =
@@ -42,45 +41,17 @@ public final class StatusLines {
           .toArray(SerializedString[]::new);
 
   private final EntryField[] fields;
-  private final byte[] parent;
 
-  // The offset and length in the page of each string of the entry, by field number.
-  private final int[] starts = new int[32];
-  private final int[] lengths = new int[32];
-  private final long[] numbers = new long[32];
+  // The values of the loaded status and of the next line, by field number.
+  private final long[] loaded = new long[FIELD_NUMBERS];
+  private final long[] numbers = new long[FIELD_NUMBERS];
+  private final byte[][] texts = new byte[FIELD_NUMBERS][];
   private final List<Xattr> xattrs = new ArrayList<>();
   private InodeAcl acl;
   private boolean timed;
 
-  /**
-   * @param directory the parent of entries without a path; a listing that is not recursive has only
-   *     names
-   */
-  public StatusLines(String directory) {
-    this(directory, EntryFields.ALL);
-  }
-
-  /** As above, with only these fields in each line. */
-  public StatusLines(String directory, EntryFields fields) {
+  public StatusLines(EntryFields fields) {
     this.fields = Arrays.stream(EntryField.values()).filter(fields::has).toArray(EntryField[]::new);
-    parent = (directory.equals("/") ? "/" : directory + "/").getBytes(StandardCharsets.UTF_8);
-  }
-
-  /** Writes the entries of a {@link ListPage}. */
-  public void write(byte[] page, OutputStream to) throws IOException {
-    CodedInputStream in = CodedInputStream.newInstance(page);
-    try (JsonGenerator out = JsonWriter.open(to)) {
-      for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-        if (WireFormat.getTagFieldNumber(tag) == ListPage.ENTRIES_FIELD_NUMBER) {
-          int limit = in.pushLimit(in.readRawVarint32());
-          read(in, page);
-          in.popLimit(limit);
-          writeEntry(out, page, path(page)).writeEndObject().writeRaw('\n');
-        } else {
-          in.skipField(tag);
-        }
-      }
-    }
   }
 
   /** The line of one status at this path, with the members of another object at its end. */
@@ -94,67 +65,72 @@ public final class StatusLines {
   }
 
   private byte[] line(byte[] bytes, String path, Json more) {
-    try {
-      read(CodedInputStream.newInstance(bytes), bytes);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    load(bytes);
     ByteArrayOutputStream line = new ByteArrayOutputStream(LINE_BYTES);
     try (JsonGenerator out = JsonWriter.open(line)) {
-      writeEntry(out, bytes, path.getBytes(StandardCharsets.UTF_8));
+      writeEntry(out, path.getBytes(StandardCharsets.UTF_8));
       more.members().forEach((name, value) -> JsonWriter.value(out.writeName(name), value));
       out.writeEndObject().writeRaw('\n');
     }
     return line.toByteArray();
   }
 
-  private void read(CodedInputStream in, byte[] page) throws IOException {
-    Arrays.fill(starts, 0);
-    Arrays.fill(lengths, 0);
-    Arrays.fill(numbers, 0);
+  /** Takes the values of the following lines from a serialized status. */
+  public void load(byte[] status) {
+    Arrays.fill(loaded, 0);
+    Arrays.fill(texts, EMPTY);
     xattrs.clear();
     acl = null;
     timed = false;
-    for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-      int field = WireFormat.getTagFieldNumber(tag);
-      int type = WireFormat.getTagWireType(tag);
-      if (field >= numbers.length) {
-        in.skipField(tag);
-      } else if (type == WireFormat.WIRETYPE_VARINT) {
-        numbers[field] = in.readRawVarint64();
-        timed |= field == FileStatus.MTIME_MILLIS_FIELD_NUMBER;
-      } else if (type == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
-        int length = in.readRawVarint32();
-        int start = in.getTotalBytesRead();
-        in.skipRawBytes(length);
-        if (field == FileStatus.XATTRS_FIELD_NUMBER) {
-          xattrs.add(Xattr.parseFrom(com.google.protobuf.ByteString.copyFrom(page, start, length)));
-        } else if (field == FileStatus.ACL_FIELD_NUMBER) {
-          acl = InodeAcl.parser().parseFrom(page, start, length);
-        }
-        starts[field] = start;
-        lengths[field] = length;
-      } else {
-        in.skipField(tag);
+    try {
+      CodedInputStream in = CodedInputStream.newInstance(status);
+      for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+        readField(in, tag);
       }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    System.arraycopy(loaded, 0, numbers, 0, FIELD_NUMBERS);
+  }
+
+  private void readField(CodedInputStream in, int tag) throws IOException {
+    int field = WireFormat.getTagFieldNumber(tag);
+    int type = WireFormat.getTagWireType(tag);
+    if (field == FileStatus.XATTRS_FIELD_NUMBER) {
+      xattrs.add(Xattr.parseFrom(in.readByteArray()));
+    } else if (field == FileStatus.ACL_FIELD_NUMBER) {
+      acl = InodeAcl.parseFrom(in.readByteArray());
+    } else if (field < FIELD_NUMBERS && type == WireFormat.WIRETYPE_VARINT) {
+      loaded[field] = in.readRawVarint64();
+      timed |= field == FileStatus.MTIME_MILLIS_FIELD_NUMBER;
+    } else if (field < FIELD_NUMBERS && type == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
+      texts[field] = in.readByteArray();
+    } else {
+      in.skipField(tag);
     }
   }
 
-  private byte[] path(byte[] page) {
-    boolean hasPath = has(FileStatus.PATH_FIELD_NUMBER);
-    int source = hasPath ? FileStatus.PATH_FIELD_NUMBER : FileStatus.NAME_FIELD_NUMBER;
-    int prefix = hasPath ? 0 : parent.length;
-    byte[] path = Arrays.copyOf(parent, prefix + lengths[source]);
-    System.arraycopy(page, starts[source], path, prefix, lengths[source]);
-    return path;
+  /** Sets a number of the following lines. 0 restores the value of the loaded status. */
+  public void override(int field, long number) {
+    numbers[field] = number != 0 ? number : loaded[field];
+  }
+
+  /** Sets a text of the following lines. */
+  public void override(int field, byte[] utf8) {
+    texts[field] = utf8;
+  }
+
+  /** Writes a line with this path, to a generator from {@link JsonWriter#open}. */
+  public void write(JsonGenerator out, byte[] path) {
+    writeEntry(out, path).writeEndObject().writeRaw('\n');
   }
 
   /** Leaves the object open. */
-  private JsonGenerator writeEntry(JsonGenerator out, byte[] page, byte[] path) {
-    JsonWriter.string(out.writeStartObject().writeName(PATH), path, 0, path.length);
+  private JsonGenerator writeEntry(JsonGenerator out, byte[] path) {
+    JsonWriter.string(out.writeStartObject().writeName(PATH), path);
     for (EntryField field : fields) {
       if (isWritten(field)) {
-        writeValue(out.writeName(NAMES[field.ordinal()]), page, field);
+        writeValue(out.writeName(NAMES[field.ordinal()]), field);
       }
     }
     return out;
@@ -173,10 +149,10 @@ public final class StatusLines {
     // Only the modification time can be present and 0.
     return source == FileStatus.MTIME_MILLIS_FIELD_NUMBER
         ? timed
-        : numbers[source] != 0 || lengths[source] > 0;
+        : numbers[source] != 0 || texts[source].length > 0;
   }
 
-  private JsonGenerator writeValue(JsonGenerator out, byte[] page, EntryField field) {
+  private JsonGenerator writeValue(JsonGenerator out, EntryField field) {
     int source = field.number();
     long number = numbers[source];
     return switch (field.form()) {
@@ -186,7 +162,7 @@ public final class StatusLines {
           numbers[FileStatus.KIND_FIELD_NUMBER] == InodeKind.DIRECTORY_VALUE && number >= 0
               ? out.writeNumber(number)
               : out.writeNull();
-      case TEXT, OPTIONAL_TEXT -> JsonWriter.string(out, page, starts[source], lengths[source]);
+      case TEXT, OPTIONAL_TEXT -> JsonWriter.string(out, texts[source]);
       case MODE -> out.writeString(StatusJson.mode((int) number));
       case MILLIS -> has(source) ? out.writeNumber(number) : out.writeNull();
       case ISO_TIME -> has(source) ? time(out, number) : out.writeNull();

@@ -15,7 +15,7 @@ import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.inode.proto.Xattr;
 import io.cadastre.core.json.EntryFields;
 import io.cadastre.core.json.Json;
-import io.cadastre.core.json.StatusLines;
+import io.cadastre.core.json.StatusJson;
 import io.cadastre.core.testing.TestBlocks;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -27,6 +27,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.zip.CRC32;
 import org.junit.jupiter.api.Test;
 
@@ -122,6 +124,37 @@ class BlocksTest {
   }
 
   @Test
+  void theLinesOfASliceAreTheJsonOfItsStatuses() {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      Random random = new Random(seed);
+      List<Row> rows = rows(random, 2 + random.nextInt(40));
+      BlockSlice slice = new BlockSlice(block(rows), random.nextInt(2), rows.size());
+      slice = random.nextBoolean() ? slice : slice.withoutChildCounts();
+      slice = slice.with(FileStatus.newBuilder().setMountPoint(random.nextBoolean()).build());
+      ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+      new LineWriter(out, EntryFields.ALL).write("/d \"1\"/", slice, Integer.MAX_VALUE);
+
+      assertThat(out.toString(StandardCharsets.UTF_8))
+          .as("seed %d", seed)
+          .isEqualTo(lines(TestBlocks.decoded(slice), entry -> "/d \"1\"/" + entry.getName()));
+    }
+  }
+
+  @Test
+  void linesEndWithTheOneThatFillsTheBuffer() {
+    BlockSlice slice = new BlockSlice(block(rows(new Random(1), 20)), 0, 20);
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+    int written =
+        new LineWriter(out, EntryFields.of(List.of()))
+            .write("/" + "d".repeat(1_000) + "/", slice, 2_500);
+
+    assertThat(written).isEqualTo(3);
+    assertThat(out.toString(StandardCharsets.UTF_8)).hasLineCount(3);
+  }
+
+  @Test
   void aBlockOfLargeEntriesIsFullEarly() {
     BlockBuilder block = new BlockBuilder();
     while (!block.isFull()) {
@@ -139,7 +172,9 @@ class BlocksTest {
     ByteString.Output grpc = ByteString.newOutput();
     FrameWriter json = FrameWriter.ofFields(http, EntryFields.ALL);
     FrameWriter protobuf = FrameWriter.ofStatuses(grpc);
-    ListPage.Builder plain = ListPage.newBuilder();
+    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    LineWriter lines = new LineWriter(text, EntryFields.ALL);
+    int entries = 0;
     Random random = new Random(1);
     for (int i = 0; i < 16; i++) {
       String directory = i == 0 ? "/" : "/t/" + NAMES.get(i % NAMES.size()) + "/";
@@ -147,18 +182,13 @@ class BlocksTest {
       BlockSlice slice = new BlockSlice(block(rows), i % 2, rows.size());
       json.write(directory, slice);
       protobuf.write(directory, slice);
-      for (FileStatus status : statuses(rows.subList(i % 2, rows.size()))) {
-        plain.addEntries(status.toBuilder().setPath(directory + status.getName()));
-      }
+      entries += lines.write(directory, slice, Integer.MAX_VALUE);
     }
-    json.writeLast(Json.object().put("end", true).put("entries", plain.getEntriesCount()));
+    json.writeLast(Json.object().put("end", true).put("entries", entries));
     ListPage page =
-        ListPage.newBuilder()
-            .setBlocks(grpc.toByteString())
-            .setBlockEntries(plain.getEntriesCount())
-            .build();
+        ListPage.newBuilder().setBlocks(grpc.toByteString()).setBlockEntries(entries).build();
 
-    assertVector("entries.ndjson", lines(plain.build()));
+    assertVector("entries.ndjson", text.toByteArray());
     assertVector("http-response.bin", http.toByteArray());
     assertVector("grpc-page.bin", page.toByteArray());
   }
@@ -171,10 +201,10 @@ class BlocksTest {
     assertThat(file).hasBinaryContent(bytes);
   }
 
-  private static byte[] lines(ListPage page) throws IOException {
-    ByteArrayOutputStream lines = new ByteArrayOutputStream();
-    new StatusLines("/").write(page.toByteArray(), lines);
-    return lines.toByteArray();
+  private static String lines(List<FileStatus> entries, Function<FileStatus, String> path) {
+    return entries.stream()
+        .map(entry -> StatusJson.of(entry, path.apply(entry)) + "\n")
+        .collect(Collectors.joining());
   }
 
   private static ListPage vector() throws IOException {
@@ -187,8 +217,8 @@ class BlocksTest {
 
   @Test
   void theReaderDecodesTheVector() throws IOException {
-    ListPage decoded = ListPage.newBuilder().addAllEntries(FrameReader.entries(vector())).build();
-    assertThat(VECTORS.resolve("entries.ndjson")).hasBinaryContent(lines(decoded));
+    assertThat(Files.readString(VECTORS.resolve("entries.ndjson")))
+        .isEqualTo(lines(FrameReader.entries(vector()), FileStatus::getPath));
   }
 
   @Test

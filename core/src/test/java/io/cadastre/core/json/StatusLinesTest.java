@@ -4,12 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.cadastre.core.api.proto.FileStatus;
-import io.cadastre.core.api.proto.ListPage;
-import io.cadastre.core.api.proto.ServedAt;
-import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.inode.proto.Xattr;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -83,26 +78,7 @@ final class StatusLinesTest {
   }
 
   @Test
-  void areWhatOneStatusIs() throws IOException {
-    ListPage.Builder page = ListPage.newBuilder().setServed(ServedAt.newBuilder().setTerm(3));
-    StringBuilder expected = new StringBuilder();
-    String directory = "/d \"1\"";
-    for (int i = 0; i < 5_000; i++) {
-      FileStatus status = status(i % 2 == 0);
-      page.addEntries(status);
-      String path = i % 2 == 0 ? status.getPath() : directory + "/" + status.getName();
-      expected.append(StatusJson.of(status, path)).append('\n');
-    }
-    ByteArrayOutputStream lines = new ByteArrayOutputStream();
-
-    new StatusLines(directory).write(page.setLast(true).build().toByteArray(), lines);
-
-    assertThat(lines.toString(StandardCharsets.UTF_8).split("\n"))
-        .containsExactly(expected.toString().split("\n"));
-  }
-
-  @Test
-  void eachSelectedFieldHasItsValueAndNoOtherIsWritten() throws IOException {
+  void eachSelectedFieldHasItsValueAndNoOtherIsWritten() {
     for (int i = 0; i < 500; i++) {
       FileStatus status = status(true);
       List<String> names = EntryFields.NAMES.stream().filter(name -> random.nextBoolean()).toList();
@@ -110,19 +86,18 @@ final class StatusLinesTest {
           (Map<?, ?>) JsonReader.read(StatusJson.of(status, status.getPath()).toString());
       assertThat(expected.keySet()).allMatch(EntryFields.NAMES::contains);
       expected.keySet().removeIf(name -> !name.equals("path") && !names.contains(name));
-      ByteArrayOutputStream line = new ByteArrayOutputStream();
 
-      new StatusLines("/", EntryFields.of(names))
-          .write(ListPage.newBuilder().addEntries(status).build().toByteArray(), line);
+      byte[] line =
+          new StatusLines(EntryFields.of(names)).line(status, status.getPath(), Json.object());
 
-      assertThat(JsonReader.read(line.toString(StandardCharsets.UTF_8))).isEqualTo(expected);
+      assertThat(JsonReader.read(new String(line, StandardCharsets.UTF_8))).isEqualTo(expected);
     }
   }
 
   @Test
   void theLineOfOneStatusIsItsJsonWithFurtherMembers() {
-    StatusLines lines = new StatusLines("/");
-    for (int i = 0; i < 500; i++) {
+    StatusLines lines = new StatusLines(EntryFields.ALL);
+    for (int i = 0; i < 5_000; i++) {
       FileStatus status = status(i % 2 == 0);
       String path = "/" + text();
       Json more = Json.object().put("number", time()).put("text", text()).put("none", null);
@@ -143,18 +118,5 @@ final class StatusLinesTest {
       assertThat(Json.utc(millis))
           .isEqualTo(iso.format(Instant.ofEpochMilli(millis).atOffset(ZoneOffset.UTC)));
     }
-  }
-
-  @Test
-  void belowTheRootThereIsOneSlash() throws IOException {
-    FileStatus status =
-        FileStatus.newBuilder().setName("a").setKind(InodeKind.FILE).setMode(0644).build();
-    ByteArrayOutputStream lines = new ByteArrayOutputStream();
-
-    new StatusLines("/")
-        .write(ListPage.newBuilder().addEntries(status).build().toByteArray(), lines);
-
-    assertThat(lines.toString(StandardCharsets.UTF_8))
-        .isEqualTo(StatusJson.of(status, "/a") + "\n");
   }
 }

@@ -2,9 +2,9 @@ package io.cadastre.server.bootstrap;
 
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
-import io.cadastre.core.metrics.MetricNames;
-import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.version.Build;
+import io.cadastre.daemon.metrics.MetricNames;
+import io.cadastre.daemon.metrics.Metrics;
 import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.server.cluster.backup.BackupScheduler;
 import io.cadastre.server.cluster.backup.BackupShelf;

@@ -2,8 +2,8 @@ package io.cadastre.server.bootstrap;
 
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
-import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.time.TimeSource;
+import io.cadastre.daemon.metrics.Metrics;
 import io.cadastre.server.api.rpc.TopLinks;
 import io.cadastre.server.namespace.balance.ClusterCounts;
 import io.cadastre.server.namespace.balance.LocalCounts;

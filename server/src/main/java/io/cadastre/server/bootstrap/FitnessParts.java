@@ -1,8 +1,8 @@
 package io.cadastre.server.bootstrap;
 
 import io.cadastre.core.config.Configuration;
-import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.time.TimeSource;
+import io.cadastre.daemon.metrics.Metrics;
 import io.cadastre.journal.raft.FatalHandler;
 import io.cadastre.server.api.call.AuditLog;
 import io.cadastre.server.cluster.fitness.Fitness;

@@ -1,8 +1,8 @@
 package io.cadastre.server.bootstrap;
 
-import io.cadastre.core.metrics.MetricNames;
-import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.version.Build;
+import io.cadastre.daemon.metrics.MetricNames;
+import io.cadastre.daemon.metrics.Metrics;
 import io.cadastre.server.api.http.Health;
 import io.cadastre.server.api.http.HealthSource;
 import io.cadastre.server.cluster.quorum.WarningCode;

@@ -1,9 +1,9 @@
 package io.cadastre.server.bootstrap;
 
-import io.cadastre.core.api.RequestDigest;
 import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.CreateDirectory;
 import io.cadastre.journal.raft.RaftJournal;
+import io.cadastre.server.namespace.RequestDigest;
 
 /**
  * Runs the slowest one-time initializations of a leader while this master is still a follower.

@@ -3,7 +3,7 @@ package io.cadastre.server.bootstrap;
 import io.cadastre.core.api.KeyLimits;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
-import io.cadastre.core.metrics.Metrics;
+import io.cadastre.daemon.metrics.Metrics;
 import io.cadastre.server.cluster.quorum.FormatRaiser;
 import io.cadastre.server.cluster.quorum.MemberFormats;
 import io.cadastre.server.cluster.quorum.MemberInfos;

@@ -5,7 +5,7 @@ import io.cadastre.core.api.proto.CompareRequest;
 import io.cadastre.core.api.proto.CompareResponse;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
-import io.cadastre.core.metrics.Metrics;
+import io.cadastre.daemon.metrics.Metrics;
 import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.server.api.rpc.LeaderLink;
 import io.cadastre.server.api.rpc.ReplicaGrpcService;

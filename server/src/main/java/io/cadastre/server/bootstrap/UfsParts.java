@@ -2,7 +2,7 @@ package io.cadastre.server.bootstrap;
 
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
-import io.cadastre.core.metrics.Metrics;
+import io.cadastre.daemon.metrics.Metrics;
 import io.cadastre.server.namespace.balance.BareChanges;
 import io.cadastre.server.namespace.balance.LocalCounts;
 import io.cadastre.server.namespace.operation.StoreAccess;

@@ -1,6 +1,5 @@
 package io.cadastre.server.namespace;
 
-import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountResolution;
@@ -9,6 +8,7 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.server.namespace.listing.ReadableTotals;
+import io.cadastre.server.state.cache.InodeAccess;
 import io.cadastre.server.transaction.access.Caller;
 import io.cadastre.server.transaction.access.Permissions;
 import java.util.ArrayList;

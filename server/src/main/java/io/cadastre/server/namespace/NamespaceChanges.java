@@ -1,6 +1,5 @@
 package io.cadastre.server.namespace;
 
-import io.cadastre.core.api.RequestDigest;
 import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.CallResponse;
 import io.cadastre.core.api.proto.ServedAt;

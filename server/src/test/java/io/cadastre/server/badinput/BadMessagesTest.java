@@ -351,6 +351,15 @@ class BadMessagesTest extends RunningMaster {
     }
   }
 
+  @Test
+  void aCallerThatReadsNoBlocksGetsAnErrorInsteadOfAnEmptyListing() {
+    assertSays(
+        listError(ListRequest.newBuilder().setPath("/")),
+        "INVALID_ARGUMENT",
+        "block_version",
+        "only as blocks");
+  }
+
   /** Covers a malformed resume token. The error is INVALID_ARGUMENT: "it is damaged". */
   @Test
   @Tag("bad-input:list.token")
@@ -374,7 +383,9 @@ class BadMessagesTest extends RunningMaster {
   void aResumeTokenOfAnotherListing() throws IOException {
     ListPage page =
         ListPage.parseFrom(
-            wire.first(LIST, bytes(ListRequest.newBuilder().setPath("/").setPageEntries(1))));
+            wire.first(
+                LIST,
+                bytes(ListRequest.newBuilder().setPath("/").setBlockVersion(1).setPageEntries(1))));
     assertThat(page.getResumeToken().isEmpty()).isFalse();
     assertSays(
         listError(ListRequest.newBuilder().setPath("/full").setResumeToken(page.getResumeToken())),

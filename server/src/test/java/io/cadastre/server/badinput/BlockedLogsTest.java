@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.cadastre.client.MetadataClient;
-import io.cadastre.core.logging.Logs;
 import io.cadastre.core.testing.Needs;
 import io.cadastre.core.testing.Tool;
 import io.cadastre.core.testing.Waits;
+import io.cadastre.daemon.logging.Logs;
 import io.cadastre.server.api.call.AuditLog;
 import io.cadastre.server.testing.TestMaster;
 import java.io.BufferedReader;

@@ -15,6 +15,8 @@ import io.cadastre.core.api.proto.ListRequest;
 import io.cadastre.core.api.proto.ListToken;
 import io.cadastre.core.api.proto.RequestFrame;
 import io.cadastre.core.api.proto.ResponseFrame;
+import io.cadastre.core.block.FrameReader;
+import io.cadastre.core.block.Frames;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.List;
@@ -86,6 +88,7 @@ class FuzzedMessagesTest extends RunningMaster {
             wire.first(
                 "cadastre.api.MetadataService/List",
                 ListRequest.newBuilder()
+                    .setBlockVersion(Frames.VERSION)
                     .setCaller(ADMIN)
                     .setPath("/")
                     .setRecursive(recursive)
@@ -96,7 +99,7 @@ class FuzzedMessagesTest extends RunningMaster {
     if (page.hasError()) {
       assertThat(REFUSALS).as(page.getError().toString()).contains(page.getError().getCode());
     }
-    return page.getEntriesList().stream().map(FileStatus::getPath).toList();
+    return FrameReader.entries(page).stream().map(FileStatus::getPath).toList();
   }
 
   @Test

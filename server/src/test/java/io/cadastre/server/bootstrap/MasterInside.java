@@ -2,9 +2,9 @@ package io.cadastre.server.bootstrap;
 
 import com.codahale.metrics.Gauge;
 import io.cadastre.core.config.Configuration;
-import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.testing.Waits;
 import io.cadastre.core.time.TimeSource;
+import io.cadastre.daemon.metrics.MetricNames;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.PendingEntry;
 import io.cadastre.journal.raft.FatalHandler;

@@ -15,6 +15,7 @@ import io.cadastre.core.api.proto.Caller;
 import io.cadastre.core.api.proto.ListPage;
 import io.cadastre.core.api.proto.ListRequest;
 import io.cadastre.core.api.proto.MetadataServiceGrpc;
+import io.cadastre.core.block.Frames;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.testing.Waits;
@@ -269,6 +270,7 @@ class LostRightsTest {
           MetadataServiceGrpc.newBlockingStub(channel)
               .list(
                   ListRequest.newBuilder()
+                      .setBlockVersion(Frames.VERSION)
                       .setPath("/listed")
                       .setRecursive(true)
                       .setPageEntries(10)

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.core.inode.Acl;
 import io.cadastre.core.inode.AclEntry;
-import io.cadastre.core.inode.InodeAccess;
+import io.cadastre.server.state.cache.InodeAccess;
 import io.cadastre.server.transaction.access.Caller;
 import io.cadastre.server.transaction.access.Permissions;
 import java.util.List;

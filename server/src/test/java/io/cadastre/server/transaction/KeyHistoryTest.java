@@ -2,15 +2,15 @@ package io.cadastre.server.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
-import io.cadastre.core.metrics.MetricNames;
-import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.core.testing.ManualTimeSource;
+import io.cadastre.daemon.metrics.MetricNames;
+import io.cadastre.daemon.metrics.Metrics;
 import io.cadastre.server.state.cache.DirectoryEntry;
+import io.cadastre.server.state.cache.InodeAccess;
 import io.cadastre.server.transaction.KeyHistory.PageFile;
 import io.cadastre.server.transaction.KeyHistory.Servable;
 import io.cadastre.server.transaction.access.Resolution;

@@ -4,6 +4,7 @@ import io.cadastre.core.api.proto.Caller;
 import io.cadastre.core.api.proto.ListPage;
 import io.cadastre.core.api.proto.ListRequest;
 import io.cadastre.core.api.proto.MetadataServiceGrpc;
+import io.cadastre.core.block.Frames;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -42,7 +43,7 @@ public final class AbandonedListings {
             .withDeadlineAfter(1, TimeUnit.MINUTES)
             .list(request("modest"))
             .next();
-    if (page.getEntriesCount() != ENTRIES) {
+    if (page.getBlockEntries() != ENTRIES) {
       throw new IllegalStateException("The other user's listing is incomplete: " + page.getError());
     }
     greedy.shutdownNow();
@@ -50,6 +51,7 @@ public final class AbandonedListings {
 
   private static ListRequest request(String user) {
     return ListRequest.newBuilder()
+        .setBlockVersion(Frames.VERSION)
         .setPath(ModestUser.LARGE)
         .setCaller(Caller.newBuilder().setUser(user))
         .setPageEntries(ENTRIES)

@@ -11,6 +11,7 @@ import io.cadastre.core.api.proto.MetadataServiceGrpc;
 import io.cadastre.core.api.proto.OperationId;
 import io.cadastre.core.api.proto.RequestFrame;
 import io.cadastre.core.api.proto.ResponseFrame;
+import io.cadastre.core.block.Frames;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
@@ -129,7 +130,11 @@ public final class GreedyUser {
   private void stallOverGrpc() {
     ManagedChannel channel = channel().flowControlWindow(STALLED_BUFFER_BYTES).build();
     ListRequest request =
-        ListRequest.newBuilder().setPath(ModestUser.LARGE).setCaller(CALLER).build();
+        ListRequest.newBuilder()
+            .setBlockVersion(Frames.VERSION)
+            .setPath(ModestUser.LARGE)
+            .setCaller(CALLER)
+            .build();
     Iterator<ListPage> pages;
     do {
       pages = MetadataServiceGrpc.newBlockingStub(channel).list(request);

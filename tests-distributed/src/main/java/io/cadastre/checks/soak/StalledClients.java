@@ -6,6 +6,7 @@ import io.cadastre.core.api.proto.Caller;
 import io.cadastre.core.api.proto.GetStatus;
 import io.cadastre.core.api.proto.ListRequest;
 import io.cadastre.core.api.proto.MetadataServiceGrpc;
+import io.cadastre.core.block.Frames;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
@@ -86,7 +87,12 @@ final class StalledClients {
     channels.add(channel);
     Caller caller = Caller.newBuilder().setUser(USER).build();
     String path = "/" + Lake.LARGE;
-    ListRequest list = ListRequest.newBuilder().setPath(path).setCaller(caller).build();
+    ListRequest list =
+        ListRequest.newBuilder()
+            .setBlockVersion(Frames.VERSION)
+            .setPath(path)
+            .setCaller(caller)
+            .build();
     CallRequest stat =
         CallRequest.newBuilder()
             .setGetStatus(GetStatus.newBuilder().setPath(path))

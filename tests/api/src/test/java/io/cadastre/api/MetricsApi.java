@@ -1,8 +1,8 @@
 package io.cadastre.api;
 
 import com.codahale.metrics.Gauge;
-import io.cadastre.core.metrics.MetricName;
-import io.cadastre.core.metrics.Metrics;
+import io.cadastre.daemon.metrics.MetricName;
+import io.cadastre.daemon.metrics.Metrics;
 import io.cadastre.server.api.http.HttpEndpoint;
 import java.io.IOException;
 import java.io.InputStream;

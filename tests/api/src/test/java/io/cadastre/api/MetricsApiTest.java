@@ -2,9 +2,9 @@ package io.cadastre.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cadastre.core.metrics.MetricName;
-import io.cadastre.core.metrics.MetricName.Kind;
-import io.cadastre.core.metrics.MetricNames;
+import io.cadastre.daemon.metrics.MetricName;
+import io.cadastre.daemon.metrics.MetricName.Kind;
+import io.cadastre.daemon.metrics.MetricNames;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;

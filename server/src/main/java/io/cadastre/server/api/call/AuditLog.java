@@ -1,10 +1,10 @@
 package io.cadastre.server.api.call;
 
 import io.cadastre.core.error.ErrorCode;
-import io.cadastre.core.logging.LogQueue;
-import io.cadastre.core.logging.Logs;
-import io.cadastre.core.metrics.MetricNames;
-import io.cadastre.core.metrics.Metrics;
+import io.cadastre.daemon.logging.LogQueue;
+import io.cadastre.daemon.logging.Logs;
+import io.cadastre.daemon.metrics.MetricNames;
+import io.cadastre.daemon.metrics.Metrics;
 import io.cadastre.server.api.activity.CallActivity;
 import io.cadastre.server.transaction.access.Caller;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.cadastre.server.api.call;
 
-import io.cadastre.core.metrics.MetricNames;
-import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.tls.ReloadingTls;
+import io.cadastre.daemon.metrics.MetricNames;
+import io.cadastre.daemon.metrics.Metrics;
 import io.cadastre.server.cluster.quorum.HealthWarning;
 import io.cadastre.server.cluster.quorum.WarningCode;
 import java.time.Duration;

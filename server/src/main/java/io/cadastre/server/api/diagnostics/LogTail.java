@@ -2,7 +2,7 @@ package io.cadastre.server.api.diagnostics;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.core.logging.Logs;
+import io.cadastre.daemon.logging.Logs;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -7,8 +7,9 @@ import io.cadastre.core.json.ErrorJson;
 import io.cadastre.core.memory.MemoryBound;
 import io.cadastre.core.memory.MemoryBudget;
 import io.cadastre.core.memory.UnreadBytes;
-import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.tls.ReloadingTls;
+import io.cadastre.daemon.metrics.Metrics;
+import io.cadastre.daemon.net.Listener;
 import io.cadastre.server.api.http.request.ApiExchange;
 import io.cadastre.server.api.http.request.HttpStatus;
 import io.cadastre.server.api.http.request.Workers;
@@ -40,7 +41,7 @@ public final class HttpEndpoint implements AutoCloseable {
   private final Workers workers;
   private final Pages pages;
   private final Api api;
-  private HttpListener listener;
+  private Listener listener;
 
   /**
    * What the endpoint serves.

@@ -1,6 +1,6 @@
 package io.cadastre.server.api.http;
 
-import io.cadastre.core.metrics.PrometheusText;
+import io.cadastre.daemon.metrics.PrometheusText;
 import io.cadastre.server.api.http.request.Workers;
 import io.cadastre.server.api.http.transport.Exchange;
 import java.nio.charset.StandardCharsets;

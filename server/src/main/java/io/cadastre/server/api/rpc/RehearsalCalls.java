@@ -7,6 +7,7 @@ import io.cadastre.core.api.proto.GetStatus;
 import io.cadastre.core.api.proto.ListRequest;
 import io.cadastre.core.api.proto.MetadataServiceGrpc;
 import io.cadastre.core.api.proto.OperationId;
+import io.cadastre.core.block.Frames;
 import io.cadastre.core.config.HostPort;
 import io.cadastre.server.cluster.quorum.Dialer;
 import io.grpc.ManagedChannel;
@@ -40,7 +41,12 @@ public final class RehearsalCalls {
               .build());
       stub.call(
           request.clearOperationId().setGetStatus(GetStatus.newBuilder().setPath("/")).build());
-      stub.list(ListRequest.newBuilder().setPath("/").setCaller(caller).build())
+      stub.list(
+              ListRequest.newBuilder()
+                  .setBlockVersion(Frames.VERSION)
+                  .setPath("/")
+                  .setCaller(caller)
+                  .build())
           .forEachRemaining(page -> {});
     } catch (StatusRuntimeException e) {
       // The classes are loaded all the same.

@@ -1,8 +1,8 @@
 package io.cadastre.server.cluster.quorum;
 
-import io.cadastre.core.metrics.MetricName;
-import io.cadastre.core.metrics.MetricNames;
-import io.cadastre.core.metrics.Metrics;
+import io.cadastre.daemon.metrics.MetricName;
+import io.cadastre.daemon.metrics.MetricNames;
+import io.cadastre.daemon.metrics.Metrics;
 import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.journal.raft.MemberCondition;
 import io.cadastre.journal.raft.Membership;

@@ -2,9 +2,9 @@ package io.cadastre.server.cluster.upgrade;
 
 import io.cadastre.core.api.proto.NodeInfo;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.core.metrics.MetricNames;
-import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.thread.Threads;
+import io.cadastre.daemon.metrics.MetricNames;
+import io.cadastre.daemon.metrics.Metrics;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.journal.raft.Membership;

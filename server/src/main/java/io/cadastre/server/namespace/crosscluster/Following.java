@@ -1,10 +1,10 @@
 package io.cadastre.server.namespace.crosscluster;
 
-import io.cadastre.core.metrics.MetricName;
-import io.cadastre.core.metrics.MetricNames;
-import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.thread.Threads;
+import io.cadastre.daemon.metrics.MetricName;
+import io.cadastre.daemon.metrics.MetricNames;
+import io.cadastre.daemon.metrics.Metrics;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.Peer;
 import io.cadastre.journal.record.proto.PutPeer;

@@ -1,6 +1,5 @@
 package io.cadastre.server.namespace.feed;
 
-import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
@@ -11,6 +10,7 @@ import io.cadastre.journal.record.proto.FeedChangeRow.Access;
 import io.cadastre.journal.record.proto.FeedChangeRow.Location;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
+import io.cadastre.server.state.cache.InodeAccess;
 import io.cadastre.server.transaction.access.Caller;
 import io.cadastre.server.transaction.access.Permissions;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package io.cadastre.server.namespace.listing;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.server.state.cache.InodeAccess;
 import io.cadastre.server.transaction.access.Caller;
 import io.cadastre.server.transaction.access.PathResolver;
 import io.cadastre.server.transaction.access.Permissions;

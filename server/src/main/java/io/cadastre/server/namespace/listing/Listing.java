@@ -11,12 +11,13 @@ import io.cadastre.core.block.BlockSlice;
 import io.cadastre.core.block.Column;
 import io.cadastre.core.block.EntryBlock;
 import io.cadastre.core.block.FrameWriter;
+import io.cadastre.core.block.Frames;
+import io.cadastre.core.block.LineWriter;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.json.EntryFields;
-import io.cadastre.core.json.StatusLines;
 import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
@@ -70,7 +71,7 @@ public final class Listing implements AutoCloseable {
   private long delivered = -1;
 
   /** Receives the entries of one page. */
-  interface Sink {
+  private interface Sink {
     /**
      * Adds at least the first entry of a slice, and returns how many it has added.
      *
@@ -101,6 +102,18 @@ public final class Listing implements AutoCloseable {
     @Override
     public int bytes() {
       return bytes;
+    }
+  }
+
+  private record LineSink(LineWriter lines, ByteArrayOutputStream out) implements Sink {
+    @Override
+    public int add(String directory, BlockSlice slice, int maxBytes) {
+      return lines.write(directory, slice, maxBytes);
+    }
+
+    @Override
+    public int bytes() {
+      return out.size();
     }
   }
 
@@ -174,7 +187,7 @@ public final class Listing implements AutoCloseable {
 
   /** Like {@link #nextPage}, but writes the entries as JSON lines to an empty buffer. */
   public void nextPage(EntryFields fields, ByteArrayOutputStream out) {
-    nextPage(new LineSink(new StatusLines(path.toString(), fields), request.getRecursive(), out));
+    nextPage(new LineSink(new LineWriter(out, fields), out));
   }
 
   private void nextPage(Sink sink) {
@@ -231,26 +244,22 @@ public final class Listing implements AutoCloseable {
 
   private byte[] page(int maxBytes) {
     if (request.getBlockVersion() == 0) {
-      PageWriter writer = new PageWriter(request.getRecursive());
-      fill(writer, maxBytes);
-      return writer.finish(otherFields().build());
+      throw MetadataException.invalid(
+          "block_version",
+          "expected " + Frames.VERSION + ", because gRPC sends listings only as blocks");
     }
     ByteString.Output blocks = ByteString.newOutput();
     int entries =
         fill(new BlockSink(FrameWriter.ofStatuses(blocks), request.getRecursive()), maxBytes);
-    return otherFields()
-        .setBlocks(blocks.toByteString())
-        .setBlockEntries(entries)
-        .build()
-        .toByteArray();
-  }
-
-  private ListPage.Builder otherFields() {
     return ListPage.newBuilder()
         .setServed(served)
         .setLast(complete)
         .setNewerView(newerView)
-        .setResumeToken(complete ? ByteString.EMPTY : token.build().toByteString());
+        .setResumeToken(complete ? ByteString.EMPTY : token.build().toByteString())
+        .setBlocks(blocks.toByteString())
+        .setBlockEntries(entries)
+        .build()
+        .toByteArray();
   }
 
   /** Adds the entries of the next page to a sink, and returns their number. */

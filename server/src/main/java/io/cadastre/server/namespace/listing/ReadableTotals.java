@@ -2,11 +2,11 @@ package io.cadastre.server.namespace.listing;
 
 import io.cadastre.core.api.proto.CountResult;
 import io.cadastre.core.inode.ByteSums;
-import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.TotalsRow;
+import io.cadastre.server.state.cache.InodeAccess;
 import io.cadastre.server.transaction.access.Caller;
 import io.cadastre.server.transaction.access.Permissions;
 import java.util.Optional;

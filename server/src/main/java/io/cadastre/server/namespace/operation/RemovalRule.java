@@ -2,8 +2,8 @@ package io.cadastre.server.namespace.operation;
 
 import io.cadastre.core.api.proto.Delete;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.server.state.cache.InodeAccess;
 import io.cadastre.server.transaction.PlanContext;
 import io.cadastre.server.transaction.access.Caller;
 import io.cadastre.server.transaction.access.Permissions;

@@ -1,6 +1,5 @@
 package io.cadastre.server.namespace.operation;
 
-import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.path.NamespacePath;
@@ -11,6 +10,7 @@ import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.journal.store.TotalsRow;
+import io.cadastre.server.state.cache.InodeAccess;
 import io.cadastre.server.transaction.Inspection;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.access.Permissions;

@@ -1,8 +1,8 @@
 package io.cadastre.server.namespace.operation;
 
-import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.server.state.cache.InodeAccess;
 import io.cadastre.server.transaction.PlanContext;
 import io.cadastre.server.transaction.access.Permissions;
 import io.cadastre.server.transaction.access.Resolution;

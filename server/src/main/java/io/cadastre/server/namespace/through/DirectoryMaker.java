@@ -1,8 +1,8 @@
 package io.cadastre.server.namespace.through;
 
-import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.server.namespace.operation.RequestedMode;
+import io.cadastre.server.state.cache.InodeAccess;
 import io.cadastre.server.state.mount.StoreRows;
 import io.cadastre.server.transaction.access.Caller;
 import io.cadastre.server.transaction.access.Permissions;

@@ -2,11 +2,11 @@ package io.cadastre.server.namespace.through;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.server.namespace.operation.RemovalRule;
+import io.cadastre.server.state.cache.InodeAccess;
 import io.cadastre.server.state.mount.MountedFileSystems;
 import io.cadastre.server.state.mount.StoreRows;
 import io.cadastre.server.transaction.Inspection;

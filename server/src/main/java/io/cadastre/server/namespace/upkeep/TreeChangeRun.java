@@ -1,6 +1,5 @@
 package io.cadastre.server.namespace.upkeep;
 
-import io.cadastre.core.api.RequestDigest;
 import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.core.api.proto.OperationId;
@@ -16,6 +15,7 @@ import io.cadastre.journal.record.proto.PutTask;
 import io.cadastre.journal.record.proto.TaskCounts;
 import io.cadastre.journal.record.proto.TaskFailure;
 import io.cadastre.journal.record.proto.TreeChange;
+import io.cadastre.server.namespace.RequestDigest;
 import io.cadastre.server.namespace.operation.ChangeEntryOperation;
 import io.cadastre.server.namespace.operation.ChangeHiddenOperation;
 import io.cadastre.server.sync.freshness.Query;

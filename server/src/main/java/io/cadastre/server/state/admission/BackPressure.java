@@ -1,8 +1,8 @@
 package io.cadastre.server.state.admission;
 
-import io.cadastre.core.metrics.MetricNames;
-import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.time.TimeSource;
+import io.cadastre.daemon.metrics.MetricNames;
+import io.cadastre.daemon.metrics.Metrics;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.Locale;

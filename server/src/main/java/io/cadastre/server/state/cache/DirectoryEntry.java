@@ -1,6 +1,5 @@
 package io.cadastre.server.state.cache;
 
-import io.cadastre.core.inode.InodeAccess;
 import java.util.Objects;
 
 /**

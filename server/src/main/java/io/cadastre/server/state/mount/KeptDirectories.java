@@ -1,6 +1,5 @@
 package io.cadastre.server.state.mount;
 
-import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
@@ -11,6 +10,7 @@ import io.cadastre.journal.store.DirectoryRow;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
+import io.cadastre.server.state.cache.InodeAccess;
 import java.util.Optional;
 import java.util.function.Supplier;
 

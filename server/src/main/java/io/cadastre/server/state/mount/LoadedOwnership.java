@@ -1,9 +1,9 @@
 package io.cadastre.server.state.mount;
 
-import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.mount.MountOption;
 import io.cadastre.core.mount.MountPoint;
+import io.cadastre.server.state.cache.InodeAccess;
 
 /**
  * The owner, group and mode that a sync gives to a new entry of a store without owners, such as a

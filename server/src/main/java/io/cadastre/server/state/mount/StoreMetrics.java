@@ -2,8 +2,8 @@ package io.cadastre.server.state.mount;
 
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.Timer;
-import io.cadastre.core.metrics.MetricNames;
-import io.cadastre.core.metrics.Metrics;
+import io.cadastre.daemon.metrics.MetricNames;
+import io.cadastre.daemon.metrics.Metrics;
 import io.cadastre.ufs.decorate.BreakerObserver;
 import io.cadastre.ufs.spi.StoreRequests;
 import java.util.Locale;

@@ -1,9 +1,9 @@
 package io.cadastre.server.sync.event;
 
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountTable;
+import io.cadastre.daemon.metrics.Metrics;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.EventRows;
 import io.cadastre.journal.record.Records;

@@ -1,10 +1,10 @@
 package io.cadastre.server.sync.event;
 
-import io.cadastre.core.metrics.MetricNames;
-import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.time.TimeSource;
+import io.cadastre.daemon.metrics.MetricNames;
+import io.cadastre.daemon.metrics.Metrics;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.sync.pool.RequestBudget;
 import io.cadastre.server.sync.trigger.InvalidationRuns;

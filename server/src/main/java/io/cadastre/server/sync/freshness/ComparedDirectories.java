@@ -1,6 +1,6 @@
 package io.cadastre.server.sync.freshness;
 
-import io.cadastre.core.inode.InodeAccess;
+import io.cadastre.server.state.cache.InodeAccess;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**

@@ -1,12 +1,12 @@
 package io.cadastre.server.sync.keys;
 
-import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.HiddenRows;
 import io.cadastre.journal.apply.RetainedRows;
+import io.cadastre.server.state.cache.InodeAccess;
 import io.cadastre.server.state.mount.LoadedOwnership;
 import io.cadastre.server.sync.plan.KnownChildren;
 import io.cadastre.server.sync.plan.KnownChildren.Known;

@@ -1,8 +1,8 @@
 package io.cadastre.server.sync.queue;
 
 import io.cadastre.core.memory.MemoryBound;
-import io.cadastre.core.metrics.MetricNames;
-import io.cadastre.core.metrics.Metrics;
+import io.cadastre.daemon.metrics.MetricNames;
+import io.cadastre.daemon.metrics.Metrics;
 import io.cadastre.server.state.cache.DirectoryFacts;
 import io.cadastre.server.sync.freshness.AbsentPathCache;
 import io.cadastre.server.sync.freshness.Freshness;

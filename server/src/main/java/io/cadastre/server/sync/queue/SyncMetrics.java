@@ -2,8 +2,8 @@ package io.cadastre.server.sync.queue;
 
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.Timer;
-import io.cadastre.core.metrics.MetricNames;
-import io.cadastre.core.metrics.Metrics;
+import io.cadastre.daemon.metrics.MetricNames;
+import io.cadastre.daemon.metrics.Metrics;
 import io.cadastre.server.sync.freshness.AbsentPathCache;
 import io.cadastre.server.sync.run.Count;
 import io.cadastre.server.sync.run.SyncProgress;

@@ -1,12 +1,12 @@
 package io.cadastre.server.sync.reconcile;
 
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.server.state.cache.InodeAccess;
 import io.cadastre.server.state.mount.StoreRows;
 import io.cadastre.server.sync.freshness.ComparedDirectories;
 import io.cadastre.server.sync.run.SyncContext;

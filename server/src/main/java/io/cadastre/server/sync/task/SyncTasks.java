@@ -2,8 +2,8 @@ package io.cadastre.server.sync.task;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.core.metrics.MetricNames;
-import io.cadastre.core.metrics.Metrics;
+import io.cadastre.daemon.metrics.MetricNames;
+import io.cadastre.daemon.metrics.Metrics;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.FlatPosition;

@@ -1,6 +1,5 @@
 package io.cadastre.server.sync.write;
 
-import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.path.NamespacePath;
@@ -8,6 +7,7 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.RetainedRows;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.server.state.cache.InodeAccess;
 import io.cadastre.server.state.mount.ContentVersions;
 import io.cadastre.server.state.mount.LoadedOwnership;
 import io.cadastre.server.state.mount.NameStates;

@@ -1,6 +1,5 @@
 package io.cadastre.server.sync.write;
 
-import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
@@ -11,6 +10,7 @@ import io.cadastre.journal.apply.RetainedRows;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
+import io.cadastre.server.state.cache.InodeAccess;
 import io.cadastre.server.state.mount.LoadedOwnership;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncTarget;

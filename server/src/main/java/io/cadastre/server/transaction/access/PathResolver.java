@@ -2,7 +2,6 @@ package io.cadastre.server.transaction.access;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
@@ -14,6 +13,7 @@ import io.cadastre.server.state.cache.BlockCache;
 import io.cadastre.server.state.cache.DirectoryCache;
 import io.cadastre.server.state.cache.DirectoryEntry;
 import io.cadastre.server.state.cache.DirectoryFacts;
+import io.cadastre.server.state.cache.InodeAccess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -3,8 +3,8 @@ package io.cadastre.server.transaction.access;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.AclEntry;
-import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.server.state.cache.InodeAccess;
 
 /** Checks modes and ACLs, as POSIX.1e and HDFS do. Stateless. */
 public final class Permissions {

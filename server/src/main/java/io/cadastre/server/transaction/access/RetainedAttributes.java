@@ -2,11 +2,11 @@ package io.cadastre.server.transaction.access;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.RetainedRows;
+import io.cadastre.server.state.cache.InodeAccess;
 import java.util.Optional;
 
 /**

@@ -2,7 +2,6 @@ package io.cadastre.server.transaction.effects;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.path.NamespacePath;
@@ -12,6 +11,7 @@ import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.WriteLeaseRow;
 import io.cadastre.journal.store.WriteLeaseRow.Writer;
+import io.cadastre.server.state.cache.InodeAccess;
 import io.cadastre.server.transaction.access.Caller;
 import io.cadastre.server.transaction.access.PathResolver;
 import io.cadastre.server.transaction.access.Permissions;

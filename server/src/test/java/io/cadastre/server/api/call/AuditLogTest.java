@@ -3,9 +3,9 @@ package io.cadastre.server.api.call;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.cadastre.core.metrics.MetricNames;
-import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.testing.ManualTimeSource;
+import io.cadastre.daemon.metrics.MetricNames;
+import io.cadastre.daemon.metrics.Metrics;
 import io.cadastre.server.api.activity.CallActivity;
 import io.cadastre.server.state.admission.Admission;
 import io.cadastre.server.state.admission.Limit;

@@ -3,13 +3,13 @@ package io.cadastre.server.api.call;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.core.config.Authentication;
-import io.cadastre.core.metrics.Metrics;
-import io.cadastre.core.metrics.PrometheusText;
 import io.cadastre.core.testing.ManualTimeSource;
 import io.cadastre.core.token.AccessToken;
 import io.cadastre.core.token.KnownToken;
 import io.cadastre.core.token.TokenTable;
 import io.cadastre.core.user.TrustedUsers;
+import io.cadastre.daemon.metrics.Metrics;
+import io.cadastre.daemon.metrics.PrometheusText;
 import io.cadastre.server.cluster.quorum.WarningCode;
 import io.cadastre.server.testing.Series;
 import java.time.Duration;

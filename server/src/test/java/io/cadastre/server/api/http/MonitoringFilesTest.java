@@ -2,8 +2,8 @@ package io.cadastre.server.api.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cadastre.core.metrics.MetricName;
-import io.cadastre.core.metrics.MetricNames;
+import io.cadastre.daemon.metrics.MetricName;
+import io.cadastre.daemon.metrics.MetricNames;
 import io.cadastre.server.cluster.quorum.WarningCode;
 import java.io.IOException;
 import java.nio.file.Files;

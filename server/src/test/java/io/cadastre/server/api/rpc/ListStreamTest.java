@@ -8,8 +8,10 @@ import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.api.proto.ListPage;
 import io.cadastre.core.api.proto.ListRequest;
 import io.cadastre.core.api.proto.ServedAt;
-import io.cadastre.core.metrics.Metrics;
+import io.cadastre.core.block.FrameReader;
+import io.cadastre.core.block.Frames;
 import io.cadastre.core.time.TimeSource;
+import io.cadastre.daemon.metrics.Metrics;
 import io.cadastre.server.api.call.AuditLog;
 import io.cadastre.server.namespace.balance.ServedReads;
 import io.cadastre.server.namespace.listing.ListService;
@@ -42,7 +44,11 @@ import org.junit.jupiter.api.io.TempDir;
 class ListStreamTest {
   private static final Caller ADMIN = new Caller("admin", List.of(), true, "test");
   private static final ListRequest REQUEST =
-      ListRequest.newBuilder().setPath("/d").setPageEntries(2).build();
+      ListRequest.newBuilder()
+          .setBlockVersion(Frames.VERSION)
+          .setPath("/d")
+          .setPageEntries(2)
+          .build();
   private static final Duration LONG = Duration.ofHours(1);
 
   private final List<String> audited = Collections.synchronizedList(new ArrayList<>());
@@ -80,7 +86,7 @@ class ListStreamTest {
 
   private List<String> names() {
     return pages().stream()
-        .flatMap(page -> page.getEntriesList().stream().map(FileStatus::getName))
+        .flatMap(page -> FrameReader.entries(page).stream().map(FileStatus::getName))
         .toList();
   }
 

@@ -21,6 +21,8 @@ import io.cadastre.core.api.proto.RequestFrame;
 import io.cadastre.core.api.proto.ResponseFrame;
 import io.cadastre.core.api.proto.ShortList;
 import io.cadastre.core.api.proto.SyncOptions;
+import io.cadastre.core.block.FrameReader;
+import io.cadastre.core.block.Frames;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.server.testing.RecordedAudit;
@@ -86,7 +88,7 @@ class ShortListingTest {
     for (String path : List.of("/", "/d", "/d/f0")) {
       ListPage page = ListPage.parseFrom(call(list(path)).getPage());
       assertThat(page.getLast()).isTrue();
-      assertThat(page.getEntriesList()).isNotEmpty().isEqualTo(entries(path, streamed));
+      assertThat(FrameReader.entries(page)).isNotEmpty().isEqualTo(entries(path, streamed));
     }
   }
 
@@ -123,7 +125,7 @@ class ShortListingTest {
     always.getListBuilder().setSync(SyncOptions.newBuilder().setIntervalMillis(0));
     assertNeedsStream(call(always));
 
-    assertThat(ListPage.parseFrom(call(list("/m")).getPage()).getEntriesList())
+    assertThat(FrameReader.entries(ListPage.parseFrom(call(list("/m")).getPage())))
         .extracting(FileStatus::getName)
         .containsExactly("old");
   }
@@ -196,15 +198,19 @@ class ShortListingTest {
   }
 
   private void createFiles(int count, int xattrBytes) {
-    FileOptions options =
-        FileOptions.DEFAULT.withXattrs(Map.of("user.a", ByteString.copyFrom(new byte[xattrBytes])));
     master
         .client()
         .batch(
             IntStream.range(0, count)
-                .mapToObj(i -> Operation.createFile("/d/f" + i, options))
+                .mapToObj(i -> Operation.createFile("/d/f" + i, withXattr(i, xattrBytes)))
                 .toList())
         .forEach(CompletableFuture::join);
+  }
+
+  /** A block has equal attributes only once, so each file gets its own name for one. */
+  private static FileOptions withXattr(int file, int bytes) {
+    return FileOptions.DEFAULT.withXattrs(
+        Map.of("user." + file, ByteString.copyFrom(new byte[bytes])));
   }
 
   private List<FileStatus> entries(String path, ListOptions options) {
@@ -218,7 +224,7 @@ class ShortListingTest {
   private static CallRequest.Builder list(String path) {
     return CallRequest.newBuilder()
         .setCaller(Caller.newBuilder().setUser("admin"))
-        .setList(ShortList.newBuilder().setPath(path));
+        .setList(ShortList.newBuilder().setBlockVersion(Frames.VERSION).setPath(path));
   }
 
   private CallResponse call(CallRequest.Builder request) {

@@ -12,6 +12,7 @@ import io.cadastre.core.api.proto.Caller;
 import io.cadastre.core.api.proto.ListPage;
 import io.cadastre.core.api.proto.ListRequest;
 import io.cadastre.core.api.proto.MetadataServiceGrpc;
+import io.cadastre.core.block.Frames;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.server.testing.TestMaster;
 import io.grpc.ManagedChannel;
@@ -71,11 +72,12 @@ class StoppedReaderTest {
             MetadataServiceGrpc.newBlockingStub(channel)
                 .list(
                     ListRequest.newBuilder()
+                        .setBlockVersion(Frames.VERSION)
                         .setPath("/d")
                         .setCaller(Caller.newBuilder().setUser("admin"))
                         .setPageEntries(10)
                         .build());
-        assertThat(stopped.next().getEntriesCount()).isEqualTo(10);
+        assertThat(stopped.next().getBlockEntries()).isEqualTo(10);
 
         await()
             .atMost(Duration.ofSeconds(30))

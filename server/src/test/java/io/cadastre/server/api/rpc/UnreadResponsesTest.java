@@ -12,6 +12,7 @@ import io.cadastre.core.api.proto.ListRequest;
 import io.cadastre.core.api.proto.MetadataServiceGrpc;
 import io.cadastre.core.api.proto.RequestFrame;
 import io.cadastre.core.api.proto.ResponseFrame;
+import io.cadastre.core.block.Frames;
 import io.cadastre.core.memory.UnreadBytes;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -148,7 +149,7 @@ class UnreadResponsesTest {
       case SERVER_STREAMING ->
           new Unread<>(
               MetadataServiceGrpc.getListMethod(),
-              ListRequest.newBuilder().setCaller(caller).build());
+              ListRequest.newBuilder().setBlockVersion(Frames.VERSION).setCaller(caller).build());
       default ->
           new Unread<>(
               MetadataServiceGrpc.getPipelineMethod(),

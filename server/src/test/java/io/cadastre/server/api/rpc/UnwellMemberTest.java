@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.cadastre.client.MetadataClient;
 import io.cadastre.core.api.proto.ChangeMembersRequest;
-import io.cadastre.core.metrics.MetricNames;
+import io.cadastre.daemon.metrics.MetricNames;
 import io.cadastre.journal.snapshot.DirectoryTree;
 import io.cadastre.server.badinput.Said;
 import io.cadastre.server.badinput.Shell;

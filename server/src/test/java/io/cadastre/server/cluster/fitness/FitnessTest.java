@@ -8,7 +8,7 @@ import io.cadastre.client.DirectoryOptions;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MountOptions;
 import io.cadastre.core.api.proto.ChangeMembersRequest;
-import io.cadastre.core.metrics.MetricNames;
+import io.cadastre.daemon.metrics.MetricNames;
 import io.cadastre.server.bootstrap.PlantedBug;
 import io.cadastre.server.testing.MasterCluster;
 import io.cadastre.server.testing.TestMaster;

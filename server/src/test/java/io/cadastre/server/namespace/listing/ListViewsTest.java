@@ -3,8 +3,8 @@ package io.cadastre.server.namespace.listing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.testing.ManualTimeSource;
+import io.cadastre.daemon.metrics.Metrics;
 import io.cadastre.server.state.admission.Admission;
 import io.cadastre.server.state.admission.Permit;
 import io.cadastre.server.state.admission.User;

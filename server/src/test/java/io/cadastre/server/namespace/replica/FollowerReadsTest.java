@@ -20,6 +20,8 @@ import io.cadastre.core.api.proto.MetadataServiceGrpc;
 import io.cadastre.core.api.proto.ReadLevel;
 import io.cadastre.core.api.proto.ServedAt;
 import io.cadastre.core.api.proto.SyncOptions;
+import io.cadastre.core.block.FrameReader;
+import io.cadastre.core.block.Frames;
 import io.cadastre.core.config.ReadFrom;
 import io.cadastre.server.bootstrap.PlantedBug;
 import io.cadastre.server.testing.Lookups;
@@ -248,6 +250,7 @@ class FollowerReadsTest {
     Files.writeString(store.resolve("local/one"), "1");
     ListRequest request =
         ListRequest.newBuilder()
+            .setBlockVersion(Frames.VERSION)
             .setPath("/mount/local")
             .setCaller(ADMIN)
             .setAnyMaster(true)
@@ -262,7 +265,7 @@ class FollowerReadsTest {
   }
 
   private static List<String> names(ListPage page) {
-    return page.getEntriesList().stream().map(entry -> entry.getName()).toList();
+    return FrameReader.entries(page).stream().map(entry -> entry.getName()).toList();
   }
 
   private List<String> list(int master, String path, SyncOptions sync) {
@@ -270,6 +273,7 @@ class FollowerReadsTest {
         page(
             master,
             ListRequest.newBuilder()
+                .setBlockVersion(Frames.VERSION)
                 .setPath(path)
                 .setCaller(ADMIN)
                 .setAnyMaster(true)
@@ -328,6 +332,7 @@ class FollowerReadsTest {
               .until(() -> ask(0, exists("/").setReadLevel(level)), Objects::nonNull);
       ListRequest root =
           ListRequest.newBuilder()
+              .setBlockVersion(Frames.VERSION)
               .setPath("/")
               .setCaller(ADMIN)
               .setAnyMaster(true)

@@ -9,7 +9,7 @@ import io.cadastre.core.api.proto.CompareRequest;
 import io.cadastre.core.api.proto.CompareResponse;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.core.metrics.Metrics;
+import io.cadastre.daemon.metrics.Metrics;
 import io.cadastre.journal.apply.ApplyEngine;
 import io.cadastre.journal.apply.ApplyMetrics;
 import io.cadastre.journal.store.RocksInodeStore;

@@ -2,8 +2,8 @@ package io.cadastre.server.state.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.testing.ManualTimeSource;
+import io.cadastre.daemon.metrics.Metrics;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

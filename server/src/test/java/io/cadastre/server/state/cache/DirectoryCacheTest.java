@@ -2,7 +2,6 @@ package io.cadastre.server.state.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cadastre.core.inode.InodeAccess;
 import org.junit.jupiter.api.Test;
 
 class DirectoryCacheTest {

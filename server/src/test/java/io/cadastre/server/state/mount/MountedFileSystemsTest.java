@@ -3,11 +3,11 @@ package io.cadastre.server.state.mount;
 import static io.cadastre.core.testing.Waits.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cadastre.core.metrics.MetricNames;
-import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.daemon.metrics.MetricNames;
+import io.cadastre.daemon.metrics.Metrics;
 import io.cadastre.server.state.mount.MountedFileSystems.OpenStore;
 import io.cadastre.ufs.decorate.BreakerSettings;
 import io.cadastre.ufs.spi.UfsLocation;

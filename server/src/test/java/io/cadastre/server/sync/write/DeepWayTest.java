@@ -2,13 +2,13 @@ package io.cadastre.server.sync.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.journal.store.DirectoryRow;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.journal.store.RowReader;
 import io.cadastre.server.state.cache.DirectoryEntry;
+import io.cadastre.server.state.cache.InodeAccess;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

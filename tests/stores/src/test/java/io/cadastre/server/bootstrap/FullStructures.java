@@ -3,7 +3,6 @@ package io.cadastre.server.bootstrap;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.codahale.metrics.Counter;
-import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.memory.MemoryBound;
 import io.cadastre.core.memory.MemoryBudget;
@@ -15,6 +14,7 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.state.cache.BlockCache;
 import io.cadastre.server.state.cache.DirectoryCache;
 import io.cadastre.server.state.cache.DirectoryEntry;
+import io.cadastre.server.state.cache.InodeAccess;
 import io.cadastre.server.sync.buffer.SpillQueue;
 import io.cadastre.server.sync.buffer.UnsettledDirectories;
 import io.cadastre.server.sync.freshness.AbsentPathCache;

@@ -1,6 +1,6 @@
 package io.cadastre.stores.differential;
 
-import io.cadastre.core.inode.InodeAccess;
+import io.cadastre.server.state.cache.InodeAccess;
 import io.cadastre.server.transaction.access.Caller;
 import io.cadastre.server.transaction.access.Permissions;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.cadastre.stores.differential;
 
-import io.cadastre.core.inode.InodeAccess;
+import io.cadastre.server.state.cache.InodeAccess;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;

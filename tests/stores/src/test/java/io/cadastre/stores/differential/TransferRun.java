@@ -2,7 +2,7 @@ package io.cadastre.stores.differential;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.cadastre.core.inode.InodeAccess;
+import io.cadastre.server.state.cache.InodeAccess;
 import io.cadastre.stores.differential.Scenario.Disturbance;
 import io.cadastre.stores.differential.Transfer.View;
 import java.io.IOException;

@@ -5,8 +5,8 @@ import io.cadastre.core.api.proto.CallResponse;
 import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.api.proto.GetStatus;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.InodeAcls;
+import io.cadastre.core.json.EntryFields;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.json.StatusLines;
 import io.cadastre.core.path.NamespacePath;
@@ -17,6 +17,7 @@ import io.cadastre.server.api.http.request.Field;
 import io.cadastre.server.api.http.request.HttpStatus;
 import io.cadastre.server.api.http.request.ReadFields;
 import io.cadastre.server.api.http.request.Route;
+import io.cadastre.server.state.cache.InodeAccess;
 import io.cadastre.server.transaction.access.Caller;
 import io.cadastre.server.transaction.access.Permissions;
 
@@ -39,7 +40,7 @@ final class StatusResource implements Route.Resource {
 
   /** One for each event loop. */
   private static final ThreadLocal<StatusLines> LINES =
-      ThreadLocal.withInitial(() -> new StatusLines("/"));
+      ThreadLocal.withInitial(() -> new StatusLines(EntryFields.ALL));
 
   private final Calls callers;
   private final ApiCalls calls;

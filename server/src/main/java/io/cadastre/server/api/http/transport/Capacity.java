@@ -3,11 +3,11 @@ package io.cadastre.server.api.http.transport;
 import io.cadastre.core.memory.MemoryBound;
 import io.cadastre.core.memory.MemoryPool;
 import io.cadastre.core.memory.UnreadBytes;
-import io.cadastre.core.metrics.MetricNames;
-import io.cadastre.core.metrics.Metrics;
+import io.cadastre.daemon.metrics.MetricNames;
+import io.cadastre.daemon.metrics.Metrics;
 import java.util.Locale;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntSupplier;
 
 /**
  * The connections and the memory for requests that all clients share. Each becomes scarce well
@@ -26,17 +26,18 @@ final class Capacity {
 
   private final Limits limits;
   private final Metrics metrics;
-  private final AtomicInteger connections = new AtomicInteger();
+  private final IntSupplier connections;
   private final MemoryPool requests;
   private final UnreadBytes unread;
   private final AtomicLong unreadHere = new AtomicLong();
 
-  Capacity(Limits limits, UnreadBytes unread, Metrics metrics) {
+  Capacity(Limits limits, IntSupplier connections, UnreadBytes unread, Metrics metrics) {
+    this.connections = connections;
     this.requests = new MemoryPool(limits.requestBytes());
     this.unread = unread;
     this.limits = limits;
     this.metrics = metrics;
-    metrics.gauge(MetricNames.HTTP_CONNECTIONS, connections::get);
+    metrics.gauge(MetricNames.HTTP_CONNECTIONS, connections::getAsInt);
     metrics.gauge(MetricNames.HTTP_BUFFERED_BYTES, () -> requests.usedBytes() + unreadHere.get());
     metrics.gauge(
         MetricNames.MEMORY_USED_BYTES, requests::usedBytes, MemoryBound.HTTP_REQUESTS.label());
@@ -51,18 +52,6 @@ final class Capacity {
     return limits;
   }
 
-  boolean tryConnect() {
-    if (connections.incrementAndGet() > limits.connections()) {
-      connections.decrementAndGet();
-      return false;
-    }
-    return true;
-  }
-
-  void disconnected() {
-    connections.decrementAndGet();
-  }
-
   void dropped(Drop reason) {
     count(reason, 1);
   }
@@ -74,7 +63,7 @@ final class Capacity {
   }
 
   boolean connectionsAreScarce() {
-    return connections.get() > limits.connections() * 9L / 10;
+    return connections.getAsInt() > limits.connections() * 9L / 10;
   }
 
   /**

@@ -3,8 +3,8 @@ package io.cadastre.server.api.http.routes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.core.json.JsonReader;
-import io.cadastre.core.metrics.MetricNames;
-import io.cadastre.core.metrics.Metrics;
+import io.cadastre.daemon.metrics.MetricNames;
+import io.cadastre.daemon.metrics.Metrics;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

@@ -7,9 +7,10 @@ import static org.awaitility.Awaitility.await;
 
 import com.codahale.metrics.Gauge;
 import io.cadastre.core.memory.UnreadBytes;
-import io.cadastre.core.metrics.MetricName;
-import io.cadastre.core.metrics.MetricNames;
-import io.cadastre.core.metrics.Metrics;
+import io.cadastre.daemon.metrics.MetricName;
+import io.cadastre.daemon.metrics.MetricNames;
+import io.cadastre.daemon.metrics.Metrics;
+import io.cadastre.daemon.net.Listener;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -41,7 +42,7 @@ class HttpListenerTest {
   private final BlockingQueue<Exchange> held = new LinkedBlockingQueue<>();
   private final List<RawClient> clients = new ArrayList<>();
   private final UnreadBytes unread = new UnreadBytes(3L * LARGE + MIB);
-  private HttpListener listener;
+  private Listener listener;
 
   /** Leaves requests for /hold to the test, and echoes the query and the body of all others. */
   private final class Echo implements HttpListener.Handler {

@@ -21,8 +21,8 @@ import tools.jackson.core.json.JsonFactory;
  * List, an integer that fits into 64 bits a Long, and any other number a Double. Thread-safe.
  *
  * <p>The input is untrusted: HTTP bodies, queue messages and backup manifests. Besides everything
- * that RFC 8259 forbids, the parser refuses duplicate members, a byte order mark, and more than 64
- * levels of nesting.
+ * that RFC 8259 forbids, the parser refuses duplicate members, unpaired surrogates, a byte order
+ * mark, and more than 64 levels of nesting.
  */
 public final class JsonReader {
   private static final int MAX_DEPTH = 64;
@@ -74,12 +74,22 @@ public final class JsonReader {
     return switch (parser.currentToken()) {
       case START_OBJECT -> object(parser);
       case START_ARRAY -> array(parser);
-      case VALUE_STRING -> parser.getString();
+      case VALUE_STRING -> string(parser);
       case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> number(parser);
       case VALUE_TRUE, VALUE_FALSE -> parser.getBooleanValue();
       case VALUE_NULL -> null;
       case null, default -> throw new StreamReadException(parser, "Expected a value");
     };
+  }
+
+  /** Jackson accepts half of a surrogate pair in a value, which UTF-8 would store as "?". */
+  private static String string(JsonParser parser) {
+    String text = parser.getString();
+    if (text.codePoints().anyMatch(point -> Character.getType(point) == Character.SURROGATE)) {
+      throw new StreamReadException(
+          parser, "A string has an unpaired surrogate", parser.currentTokenLocation());
+    }
+    return text;
   }
 
   private static Object number(JsonParser parser) {

@@ -59,6 +59,10 @@ class JsonReaderTest {
         "\ufeff{}",
         "{\"a\":null,\"a\":null}",
         "NaN",
+        "\"Jos\\udce9\"",
+        "[\"x\\ud83dy\"]",
+        "\"\\ude00\\ud83d\"",
+        "{\"\\udce9\":1}",
         "[+1]",
         "[1}"
       })

@@ -160,7 +160,8 @@ public final class InvalidateCommand extends RepeatedCommand<String> {
               + "' could have several columns, but is invalidated only as one path. Pass one path"
               + " per line, or use -0 for literal names");
     }
-    add(client, place, Stream.of(text, stripped));
+    // No path begins with a blank, such as the byte order mark of a concatenated file.
+    add(client, place, Stream.of(text.substring(text.indexOf(stripped)), stripped));
   }
 
   private void add(MetadataClient client, String place, Stream<String> spellings) {

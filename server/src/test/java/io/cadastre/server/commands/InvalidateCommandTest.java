@@ -41,7 +41,7 @@ class InvalidateCommandTest extends CommandsAgainstMaster {
     String input =
         "\ufeff/w/b/first\r\n\r\nb/relative\n/outside\n"
             + "/w/b/absent\n".repeat(1_500)
-            + "/w/b/last ";
+            + "\ufeff/w/b/last ";
     Said said = shell.runWithInput(input, "fs", "invalidate", "--json");
     assertThat(said.exit()).isNotZero();
     assertThat(said.out() + said.err())

@@ -42,6 +42,7 @@ final class ClientConnections implements AutoCloseable {
   private static final int LINGER_SECONDS = 10;
 
   private static final int DRAIN_SECONDS = 20;
+  private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
   private final Router router;
   private final AccessLog accessLog;
@@ -65,7 +66,9 @@ final class ClientConnections implements AutoCloseable {
     memory = ClientMemory.create(maxConnections, metrics);
     InetSocketAddress address = address(configuration, encrypted);
     int loops = Runtime.getRuntime().availableProcessors();
-    listener = new Listener(new Listener.Settings("gateway", loops, maxConnections, tls, false));
+    listener =
+        new Listener(
+            new Listener.Settings("gateway", loops, maxConnections, tls, HANDSHAKE_TIMEOUT, false));
     metrics.gauge(MetricNames.GATEWAY_CONNECTIONS, listener::connections);
     bind(address, Peer.socketBuffer(configuration));
   }

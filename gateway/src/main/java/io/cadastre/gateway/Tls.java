@@ -30,14 +30,16 @@ final class Tls {
     try {
       // The gateway verifies no client certificates, so its own certificate serves as the CA.
       TlsFiles files = new TlsFiles(certificate, key, certificate.or(() -> key).orElseThrow());
-      return Optional.of(new ReloadingTls(files));
+      return Optional.of(new ReloadingTls(files).rewording(Tls::withOwnSettings));
     } catch (MetadataException e) {
-      String message =
-          e.getMessage()
-              .replace(ConfigKeys.TLS_CA.name(), ConfigKeys.TLS_CERTIFICATE.name())
-              .replace("cadastre.tls.", "cadastre.gateway.tls.");
-      throw new MetadataException(ErrorCode.INVALID_ARGUMENT, message, e);
+      throw new MetadataException(ErrorCode.INVALID_ARGUMENT, withOwnSettings(e.getMessage()), e);
     }
+  }
+
+  private static String withOwnSettings(String error) {
+    return error
+        .replace(ConfigKeys.TLS_CA.name(), ConfigKeys.TLS_CERTIFICATE.name())
+        .replace("cadastre.tls.", "cadastre.gateway.tls.");
   }
 
   static SslContext forStore(Configuration configuration) {

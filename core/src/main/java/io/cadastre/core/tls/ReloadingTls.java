@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -52,6 +53,7 @@ public final class ReloadingTls {
   private volatile long lookedNanos;
   private volatile int failures;
   private volatile String rejection;
+  private volatile UnaryOperator<String> wording = UnaryOperator.identity();
   // Guarded by this.
   private TlsMaterial.Content content;
   private TlsMaterial.Content refused;
@@ -87,6 +89,12 @@ public final class ReloadingTls {
     this.lookedNanos = nanoTime.getAsLong();
   }
 
+  /** Rewrites the errors of later reloads, for files that other settings name. */
+  public ReloadingTls rewording(UnaryOperator<String> errors) {
+    wording = errors;
+    return this;
+  }
+
   private TlsMaterial material() {
     if (nanoTime.getAsLong() - lookedNanos >= LOOK_NANOS) {
       look();
@@ -112,13 +120,13 @@ public final class ReloadingTls {
       rejection = null;
       LOG.info("Reloaded the changed certificates, expires={}", material.expires());
     } catch (MetadataException e) {
+      rejection = wording.apply(e.getMessage());
       // The files may be half written, so the next check tries again.
       if (refused == null || now == null || !now.isSame(refused)) {
         failures++;
-        LOG.warn("Cannot use the changed certificates; keeping the previous ones", e);
+        LOG.warn("Cannot use the changed certificates; keeping the previous ones: {}", rejection);
       }
       refused = now;
-      rejection = e.getMessage();
     }
   }
 

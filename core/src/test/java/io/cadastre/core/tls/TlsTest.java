@@ -154,7 +154,7 @@ class TlsTest {
   @Test
   void changedFilesCountForTheNextConnectionAndOnlyTogether() throws Exception {
     TlsFiles files = files("m1", maker.master("m1", List.of("127.0.0.1"), YEAR), maker);
-    ReloadingTls server = tls(files);
+    ReloadingTls server = tls(files).rewording(error -> error.replace("cadastre.tls.", "own."));
     SSLContext accepts = context(server);
     SSLContext calls = context(tls(files("alice", maker.user("alice", List.of(), YEAR), maker)));
     assertThat(handshake(accepts, calls)).isEqualTo("CN=alice");
@@ -163,6 +163,7 @@ class TlsTest {
     nanos.addAndGet(Duration.ofSeconds(5).toNanos());
     assertThat(handshake(accepts, calls)).as("the key is missing").isEqualTo("CN=alice");
     assertThat(server.failures()).isEqualTo(1);
+    assertThat(server.rejection().orElseThrow()).startsWith("own.key");
     write("m1.key", next.keyPem());
     assertThat(handshake(accepts, calls)).as("not looked at yet").isEqualTo("CN=alice");
     nanos.addAndGet(Duration.ofSeconds(5).toNanos());

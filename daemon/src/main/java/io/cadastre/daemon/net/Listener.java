@@ -20,6 +20,7 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -37,7 +38,6 @@ public final class Listener implements AutoCloseable {
   /** Connections that may wait to be accepted. The kernel may allow fewer (somaxconn). */
   private static final int BACKLOG = 4_096;
 
-  private static final long HANDSHAKE_SECONDS = 30;
   private static final long STOP_SECONDS = 10;
 
   static {
@@ -57,6 +57,7 @@ public final class Listener implements AutoCloseable {
       int eventLoops,
       int maxConnections,
       Optional<ReloadingTls> tls,
+      Duration handshakeTimeout,
       boolean wantsClientCertificates) {}
 
   private final Settings settings;
@@ -174,7 +175,7 @@ public final class Listener implements AutoCloseable {
       engine.setUseClientMode(false);
       engine.setWantClientAuth(settings.wantsClientCertificates());
       SslHandler encryption = new SslHandler(engine, handshakes);
-      encryption.setHandshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS);
+      encryption.setHandshakeTimeoutMillis(settings.handshakeTimeout().toMillis());
       channel.pipeline().addLast(encryption);
     }
     return true;

@@ -11,6 +11,7 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -20,6 +21,7 @@ public final class HttpListener {
   private static final int MAX_READ_BYTES = 16 << 10;
 
   private static final int MAX_EVENT_LOOPS = 16;
+  private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(30);
 
   /** Serves the requests of one connection. Called on its event loop, so it must never block. */
   public interface Handler {
@@ -47,7 +49,9 @@ public final class HttpListener {
       throws IOException {
     int loops = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, MAX_EVENT_LOOPS);
     Listener listener =
-        new Listener(new Listener.Settings("http", loops, limits.connections(), tls, true));
+        new Listener(
+            new Listener.Settings(
+                "http", loops, limits.connections(), tls, HANDSHAKE_TIMEOUT, true));
     Capacity capacity = new Capacity(limits, listener::connections, unread, metrics);
     listener.bind(
         address,

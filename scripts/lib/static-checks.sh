@@ -26,6 +26,11 @@ check_measurements_start() {
   done
 }
 
+# The generator of the trees of `scripts/bench matrix`.
+check_matrix_trees() {
+  if command -v python3 >/dev/null; then PYTHONPATH=bench python3 -B -m unittest --quiet matrix.test_tree; fi
+}
+
 # The modules of the web page. TypeScript's compiler finds names that do not exist and values of the wrong kind in plain JavaScript, too.
 check_web_page() {
   if has_tool node-typescript; then
@@ -37,14 +42,14 @@ check_web_page() {
 # The Python client and its tests, by Debian's tools.
 check_python() {
   if has_tool flake8; then
-    flake8 --max-line-length 132 --extend-exclude build python bench/*.py tests-distributed/kubernetes tests/stores/src/test/python \
+    flake8 --max-line-length 132 --extend-exclude build python bench/*.py bench/matrix tests-distributed/kubernetes tests/stores/src/test/python \
       tests/engines/python/sequences_jobs.py examples/tutorial
   elif command -v python3 >/dev/null; then
     python3 -c 'import ast, sys; [ast.parse(open(file).read(), file) for file in sys.argv[1:]]' python/{cadastre_fsspec,tests}/{,*/}*.py
   fi
   if has_tool mypy; then
     mypy --strict --ignore-missing-imports --allow-subclassing-any --allow-untyped-decorators --no-site-packages \
-      --cache-dir /dev/null python/cadastre_fsspec python/tests bench/*.py tests-distributed/kubernetes tests/stores/src/test/python \
+      --cache-dir /dev/null python/cadastre_fsspec python/tests bench/*.py bench/matrix tests-distributed/kubernetes tests/stores/src/test/python \
       tests/engines/python/sequences_jobs.py examples/tutorial
   fi
 }
@@ -74,6 +79,7 @@ check_sync_model() {
 run_static_checks() {
   check_shell_scripts
   check_measurements_start
+  check_matrix_trees
   check_web_page
   check_python
   check_examples

@@ -32,10 +32,11 @@ class Trial:
                     rounds = rounds[-1:]
                     break
                 if actual != expected or not expected:
-                    raise Failure(f"only the store has {sorted(set(expected) - set(actual))[:3]} of {len(expected)} results, "
-                                  f"and only Cadastre {sorted(set(actual) - set(expected))[:3]} of {len(actual)}")
+                    row.problem = (f"WRONG: only the store has {sorted(set(expected) - set(actual))[:3]} of {len(expected)}, "
+                                   f"and only Cadastre {sorted(set(actual) - set(expected))[:3]} of {len(actual)}")
+                    return row
         except Failure as failure:
-            row.problem = f"WRONG: {failure}"
+            row.problem = f"FAILED: {failure}"
             return row
         row.own, row.cadastre = map(self._median, zip(*rounds[len(rounds) // 2:]))
         return row

@@ -34,17 +34,12 @@ enum MachineDefault {
       "8 x usable cores, from 32 to 512",
       machine -> clamp(8 * usableCores(machine), 32, 512),
       ""),
-  // Half of them exceed a bucket's 64 connections on a small machine. A thread exists only while it
-  // is needed.
-  SYNC_ACCESS_THREADS(
+  // Enough for the 128 pages that one read requests together. A thread exists only while it is
+  // needed.
+  SYNC_WAITING_THREADS(
       "cores and memory",
       "10 x usable cores, from 160 to 4096",
       machine -> clamp(10 * usableCores(machine), 160, 4096),
-      ""),
-  SYNC_WAITING_THREADS(
-      "cores and memory",
-      "10 x usable cores, from 32 to 4096",
-      machine -> clamp(10 * usableCores(machine), 32, 4096),
       ""),
   SYNC_CONCURRENCY(
       "cores and memory",

@@ -87,7 +87,7 @@ public interface SyncKeys {
 
   ConfigKey<Integer> SYNC_ACCESS_POOL_SIZE =
       key("cadastre.master.metadata.sync.access.pool.size", ValueTypes.integer(1, 4096, "threads"))
-          .machineDefault(MachineDefault.SYNC_ACCESS_THREADS)
+          .machineDefault(MachineDefault.SYNC_WAITING_THREADS)
           .doc(
               "The maximum number of threads for syncs of a single path or directory, which reads and"
                   + " writes wait for. These threads mostly wait for the store and the journal. One"

@@ -58,7 +58,7 @@ class ConfigKeysTest {
       cadastre.master.metadata.sync.executor.pool.size = max(4, cores)
       cadastre.master.metadata.sync.access.pool.size = 10 x usable cores, from 160 to 4096
       cadastre.master.metadata.sync.read.ahead = 16
-      cadastre.master.metadata.sync.ufs.prefetch.pool.size = 10 x usable cores, from 32 to 4096
+      cadastre.master.metadata.sync.ufs.prefetch.pool.size = 10 x usable cores, from 160 to 4096
       cadastre.master.metadata.sync.status.cache.max.entries = 8% of the heap budget / 300 bytes
       cadastre.master.metadata.sync.directories.in.memory = 100000
       cadastre.master.metadata.sync.retry.timeout = 10m

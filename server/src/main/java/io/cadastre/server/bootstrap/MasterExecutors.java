@@ -1,5 +1,6 @@
 package io.cadastre.server.bootstrap;
 
+import io.cadastre.core.thread.ThreadShare;
 import io.cadastre.core.thread.Threads;
 import io.cadastre.server.state.admission.FairExecutor;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -44,7 +45,7 @@ final class MasterExecutors implements AutoCloseable {
   final ExecutorService syncs;
 
   /** Prefetches listings, bounded by `ListingsAhead`; null if prefetching is off. */
-  final ThreadPoolExecutor prefetch;
+  final ThreadShare prefetch;
 
   /** Runs short scheduled tasks. */
   final ScheduledExecutorService timer;
@@ -60,8 +61,7 @@ final class MasterExecutors implements AutoCloseable {
     admin = pool(node + "-admin", 4, ADMIN_QUEUE);
     stores = pool(node + "-store", storeThreads, STORE_QUEUE);
     syncs = Executors.newCachedThreadPool(Threads.numbered(node + "-sync"));
-    prefetch =
-        prefetchThreads == 0 ? null : pool(node + "-prefetch", prefetchThreads, PLANNER_QUEUE);
+    prefetch = prefetchThreads == 0 ? null : new ThreadShare(node + "-prefetch", prefetchThreads);
     timer = Threads.scheduler(1, Threads.numbered(node + "-timer"));
   }
 
@@ -87,7 +87,7 @@ final class MasterExecutors implements AutoCloseable {
       executor.shutdownNow();
     }
     if (prefetch != null) {
-      prefetch.shutdownNow();
+      prefetch.close();
     }
   }
 }

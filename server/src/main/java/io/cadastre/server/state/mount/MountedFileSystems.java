@@ -101,6 +101,7 @@ public final class MountedFileSystems implements AutoCloseable {
 
   /** The store of one mount. Its lock is held while that store is opened or closed. */
   private static final class Slot {
+    private final AtomicLong listingNanosPerKey = new AtomicLong();
     private final String path;
     private volatile OpenStore open;
 
@@ -204,6 +205,12 @@ public final class MountedFileSystems implements AutoCloseable {
         new StoreObserver.State(
             guarded::isOpen, cutOff::stuckRequests, guarded::requests, guarded.prices()));
     return new OpenStore(mount, guarded, cutOff::stuckRequests, unguarded, guarded::storeFailures);
+  }
+
+  /** The time for each key of a recent listing, which syncs measure; 0 until one has. */
+  public AtomicLong listingNanosPerKey(MountPoint mount) {
+    Slot slot = slots.get(mount.mountId());
+    return slot == null ? new AtomicLong() : slot.listingNanosPerKey;
   }
 
   /** Rises when a request fails in a way that may concern the whole store. Opens no store. */

@@ -26,6 +26,7 @@ import io.cadastre.server.sync.run.SyncProgress;
 import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.sync.source.KeyRange;
 import io.cadastre.server.sync.source.Page;
+import io.cadastre.server.sync.source.ReadWindow;
 import io.cadastre.server.sync.write.PlaceCheck;
 import io.cadastre.server.transaction.SteppedIntent;
 import io.cadastre.server.transaction.access.Resolution;
@@ -118,6 +119,10 @@ public final class SyncRun {
     if (planner.isFlat() && !context.how().onAccess()) {
       return planner.wantedRanges();
     }
+    if (target.hasOnlyPrefixes() && context.how().onAccess() && !context.run().limited) {
+      // Unlike ranges of names, ranges of keys are repeated after a timeout.
+      return Math.max(ReadWindow.of(context, target), isRecursive() ? WINDOW : 1);
+    }
     return target.atOnce(
         WINDOW, context.pace().givesWay() ? 1 : Runtime.getRuntime().availableProcessors());
   }
@@ -139,6 +144,7 @@ public final class SyncRun {
    * stays due.
    */
   public SyncRun limitedTo(int pages) {
+    context.run().limited = true;
     pagesLeft.set(pages);
     return this;
   }
@@ -157,6 +163,7 @@ public final class SyncRun {
 
   /** As {@link #limitedTo}, for about this many entries. */
   public SyncRun limitedToEntries(long entries) {
+    context.run().limited |= entries < Long.MAX_VALUE;
     entriesLeft.set(entries);
     return this;
   }

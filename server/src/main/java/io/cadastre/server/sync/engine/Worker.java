@@ -82,6 +82,9 @@ final class Worker {
   /** Returns whether more pages follow. */
   private boolean compareNext(WorkQueue.Task task) throws InterruptedException {
     Scan scan = task.scan();
+    if (scan.isLost()) {
+      return false;
+    }
     Listing.Response response;
     try {
       response = task.listing().next();
@@ -90,7 +93,9 @@ final class Worker {
       if (!e.lostDirectory()) {
         throw e;
       }
-      reconciler.lost(scan.top(), scan.topId());
+      if (scan.setLost()) {
+        reconciler.lost(scan.top(), scan.topId());
+      }
       return false;
     }
     Page page = response.page();

@@ -34,6 +34,7 @@ public final class Scan {
   private ScanPosition position;
 
   private volatile boolean partial;
+  private final AtomicBoolean lost = new AtomicBoolean();
 
   /** A directory that spans pages. The first page with one of its keys decides about its entry. */
   public static final class Cut {
@@ -135,6 +136,15 @@ public final class Scan {
 
   public boolean isPartial() {
     return partial;
+  }
+
+  /** A listing has not found the directory. Returns whether it is the first one. */
+  public boolean setLost() {
+    return !lost.getAndSet(true);
+  }
+
+  public boolean isLost() {
+    return lost.get();
   }
 
   /** The keys of the directories that contain a key, from the top. */

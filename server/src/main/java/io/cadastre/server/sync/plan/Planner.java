@@ -34,7 +34,8 @@ import java.util.stream.Collectors;
  * Chooses the requests for the directories of one run. A store without flat listings gets one
  * listing for each due directory. Otherwise a subtree is listed in ranges, unless its due parts
  * take less than half as many requests. Then its small due subdirectories share ranges, and the
- * large ones are planned in turn. Thread-safe.
+ * large ones are planned in turn. A large directory of a bucket is listed in ranges of names.
+ * Thread-safe.
  */
 public final class Planner {
   /** An estimate reads this many directories, and assumes that the others are alike. */
@@ -42,6 +43,9 @@ public final class Planner {
 
   /** Up to this many known directories, an audit lists each one instead of all keys of a bucket. */
   private static final long MAX_AUDIT_LISTINGS = 1_000;
+
+  /** Up to this many pages, a directory takes about as long without ranges. */
+  private static final int MAX_SERIAL_PAGES = 2;
 
   private final SyncContext context;
   private final Ledger ledger;
@@ -125,6 +129,10 @@ public final class Planner {
           || !flat
           || demand.leavesUnloaded(path)
           || !((top && isResumed()) || isMostlyDue(view, found, need))) {
+        if (need == null || need.listing()) {
+          listEntries(directory, id, nameRanges(view, found));
+          return List.of();
+        }
         return planEntries(
             view, new Scan(ledger, directory, id, true, List.of(KeyRange.ALL)), need);
       }
@@ -152,11 +160,30 @@ public final class Planner {
     return context.progress().positions().earlier(target.mount().mountId()).isPresent();
   }
 
+  /**
+   * A caller gets all pages of a large directory concurrently, unless its run may stop early.
+   *
+   * @param directory null if it is not known
+   */
+  private List<KeyRange> nameRanges(AppliedView view, Resolution directory) {
+    return directory != null
+            && !flat
+            && context.how().onAccess()
+            && !context.run().limited
+            && target.store().supportsListingRanges()
+            && target.store().hasCheapRanges()
+            && InodeRow.childCount(directory.row()) > (long) MAX_SERIAL_PAGES * pageKeys
+        ? NameRanges.of(view, directory.id(), pageKeys)
+        : List.of(KeyRange.ALL);
+  }
+
+  private void listEntries(SyncTarget directory, long id, List<KeyRange> ranges) {
+    Scan scan = new Scan(ledger, directory, id, true, ranges);
+    ranges.forEach(range -> work.add(scan, new Listing(context, directory, range, rangeCount)));
+  }
+
+  /** Plans a directory whose own listing is fresh. */
   private List<String> planEntries(AppliedView view, Scan scan, Demand.Need need) {
-    if (need == null || need.listing()) {
-      work.add(scan, new Listing(context, scan.top()));
-      return List.of();
-    }
     ledger.relyOn(need.millis());
     if (recursive
         && need.fresh() == Demand.Fresh.LISTING

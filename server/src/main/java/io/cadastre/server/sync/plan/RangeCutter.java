@@ -19,7 +19,7 @@ final class RangeCutter {
   static final int MAX_RANGES = 256;
 
   /** A range needs a key after its end in the same page, and leaves room for new keys. */
-  private static final double FULL = 0.95;
+  static final double FULL = 0.95;
 
   /** A range that is less full ends inside the next directory, and not before it. */
   private static final double NEARLY_FULL = 0.85;

@@ -35,6 +35,9 @@ public final class RunState {
   /** Whether the run has found an unreported change, which a cache would have hidden. */
   public volatile boolean foundOutsideChange;
 
+  /** Whether the run has a limit on its pages or entries. */
+  public volatile boolean limited;
+
   /** Whether the run may be given up after any page, so that a prefetched one would be wasted. */
   public volatile boolean tentative;
 

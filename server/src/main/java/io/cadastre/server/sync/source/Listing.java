@@ -20,10 +20,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The listing of one directory, or of one range of the keys below it, one page ahead of its reader.
- * A listing shows what the store had at some time since it was opened. A range may take hours, so
- * it opens a new listing after each {@link Stretch}, and also after a split or a failure. Read by
- * one thread at a time.
+ * The listing of a range of one directory's names, or of the keys below it, one page ahead of its
+ * reader. A listing shows what the store had at some time since it was opened. A range may take
+ * hours, so it opens a new listing after each {@link Stretch}, and also after a split or a failure.
+ * Read by one thread at a time.
  */
 public final class Listing implements AutoCloseable {
   private final SyncContext context;
@@ -51,14 +51,15 @@ public final class Listing implements AutoCloseable {
    */
   public record Response(Page page, Listing rest) {}
 
-  /** Lists the entries of a directory. */
-  public Listing(SyncContext context, SyncTarget directory) {
-    this(context, directory, "", true);
+  /** Lists the entries of a directory in a range of names, and times the first response. */
+  public Listing(SyncContext context, SyncTarget directory, KeyRange names, RangeCount count) {
+    this(context, directory, names, (RangeSplitter.Part) null);
+    this.meter = count.newMeter();
   }
 
   /** Lists the entries of a directory after a name. */
   public Listing(SyncContext context, SyncTarget directory, String after, boolean prefetches) {
-    this(context, directory, new KeyRange(after, null), null);
+    this(context, directory, new KeyRange(after, null), (RangeSplitter.Part) null);
     this.prefetches = prefetches;
   }
 
@@ -97,6 +98,9 @@ public final class Listing implements AutoCloseable {
       }
       if (!isFlat()) {
         UfsListing.Page page = directory.next(context.storeDeadline());
+        if (meter != null) {
+          meter.page(page.entries().size(), System.nanoTime() - startNanos, page.last());
+        }
         List<Entry> entries =
             page.entries().stream().map(one -> new Entry(one.name(), one)).toList();
         return new Response(take(entries, page.unreadable(), page.notes(), page.last()), null);
@@ -137,7 +141,11 @@ public final class Listing implements AutoCloseable {
         context.progress().add(Count.LISTINGS);
         directory =
             top.store()
-                .list(top.storePath(), after.isEmpty() ? null : after, context.storeDeadline());
+                .list(
+                    top.storePath(),
+                    after.isEmpty() ? null : after,
+                    endAt,
+                    context.storeDeadline());
       }
     }
 

@@ -25,7 +25,12 @@ public final class RangeCount {
   private final OptionalInt requestsPerSecond;
   private final AtomicLong nanosPerKey = new AtomicLong(UNMEASURED);
 
-  RangeCount(SyncSettings.Ranges limits, int pageKeys, OptionalInt requestsPerSecond) {
+  /** Receives the latency, for {@link ReadWindow}. */
+  private final AtomicLong ofMount;
+
+  RangeCount(
+      SyncSettings.Ranges limits, int pageKeys, OptionalInt requestsPerSecond, AtomicLong ofMount) {
+    this.ofMount = ofMount;
     this.limits = limits;
     this.pageKeys = pageKeys;
     this.requestsPerSecond = requestsPerSecond;
@@ -38,8 +43,10 @@ public final class RangeCount {
   public static RangeCount of(SyncContext context, SyncTarget target) {
     SyncSettings.Ranges limits = context.settings().ranges();
     int pageKeys = target.store().flatPageKeys();
+    AtomicLong ofMount = context.stores().listingNanosPerKey(target.mount());
     if (context.how().onAccess()) {
-      return new RangeCount(limits.atMost(limits.initial()), pageKeys, OptionalInt.empty());
+      return new RangeCount(
+          limits.atMost(limits.initial()), pageKeys, OptionalInt.empty(), ofMount);
     }
     int pages = context.listings().capacity() / Math.max(ListingsAhead.PAGE, pageKeys);
     int requests =
@@ -47,7 +54,8 @@ public final class RangeCount {
     return new RangeCount(
         limits.atMost(Math.min(pages, requests) / 2),
         pageKeys,
-        context.stores().limits(target.mount()).requestsPerSecond());
+        context.stores().limits(target.mount()).requestsPerSecond(),
+        ofMount);
   }
 
   /** The ranges that should be open now. */
@@ -81,7 +89,7 @@ public final class RangeCount {
       keys += pageEntries;
       nanos += pageNanos;
       if (keys >= pageKeys || (last && 2 * keys >= pageKeys)) {
-        nanosPerKey.accumulateAndGet(nanos / keys, Math::min);
+        ofMount.set(Math.max(1, nanosPerKey.accumulateAndGet(nanos / keys, Math::min)));
       }
     }
   }

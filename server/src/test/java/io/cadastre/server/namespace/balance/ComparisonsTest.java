@@ -116,7 +116,7 @@ class ComparisonsTest {
 
   @Test
   void aCacheWouldHaveSavedThePagesOfTheReadsThatFoundNothingNew() {
-    store.setFlat(true).setOwnership(false).setDirectories(false).setPageEntries(2);
+    store.setFlat(true).setOwnership(false).setDirectories(false).setPageEntries(3);
     List.of("a", "b", "c", "d", "e").forEach(path -> store.write(path, 1));
     client.mount("/lake", store.uri(), MountOptions.DEFAULT);
     list("/lake", false);
@@ -126,7 +126,7 @@ class ComparisonsTest {
     assertThat(comparisons().getAvoidableRequests()).isZero();
 
     list("/lake", false);
-    int pages = 3;
+    int pages = 2;
 
     assertThat(comparisons().getAvoidableRequests()).isEqualTo(pages);
     assertThat(shell.run("fs", "mounts", "-l").out())

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.server.sync.run.SyncSettings.Ranges;
 import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,7 +29,8 @@ class RangeCountTest {
         new RangeCount(
             new Ranges(24, 256, threads),
             1_000,
-            rate == null ? OptionalInt.empty() : OptionalInt.of(rate));
+            rate == null ? OptionalInt.empty() : OptionalInt.of(rate),
+            new AtomicLong());
     assertThat(count.wanted()).isEqualTo(24);
 
     count.newMeter().page(1_000, MILLISECONDS.toNanos(millis), false);
@@ -38,7 +40,8 @@ class RangeCountTest {
 
   @Test
   void shortPagesAndDelayedResponsesAddNoRanges() {
-    RangeCount count = new RangeCount(new Ranges(24, 256, 8), 1_000, OptionalInt.empty());
+    RangeCount count =
+        new RangeCount(new Ranges(24, 256, 8), 1_000, OptionalInt.empty(), new AtomicLong());
     count.newMeter().page(3, MILLISECONDS.toNanos(20), true);
     assertThat(count.wanted()).isEqualTo(24);
 
@@ -50,7 +53,8 @@ class RangeCountTest {
 
   @Test
   void thePagesOfOneResponseShareItsTime() {
-    RangeCount count = new RangeCount(new Ranges(24, 256, 8), 5_000, OptionalInt.empty());
+    RangeCount count =
+        new RangeCount(new Ranges(24, 256, 8), 5_000, OptionalInt.empty(), new AtomicLong());
     RangeCount.Meter meter = count.newMeter();
     for (int page = 0; page < 9; page++) {
       meter.page(1_000, page == 0 ? MILLISECONDS.toNanos(300) : 0, page == 8);

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -106,7 +107,9 @@ class RangeSplitterTest {
 
   /** A page takes 120 ms. */
   private static void list(Bucket bucket, int maxRanges, double minShare, double maxRequests) {
-    RangeCount count = new RangeCount(new Ranges(RANGES, maxRanges, 16), PAGE, OptionalInt.empty());
+    RangeCount count =
+        new RangeCount(
+            new Ranges(RANGES, maxRanges, 16), PAGE, OptionalInt.empty(), new AtomicLong());
     count.newMeter().page(PAGE, 120_000_000, false);
     RangeSplitter splitter = new RangeSplitter(count, false);
     List<Range> ranges = new ArrayList<>();

@@ -56,15 +56,24 @@ final class HeldNames {
     return held.size();
   }
 
-  /** Takes the next file, in the order of keys. */
+  /**
+   * Notes the next key, whether or not its entry is wanted. A directory's key ends with a slash.
+   */
+  void pass(String key) {
+    position = key;
+  }
+
+  boolean hasPassed(String key) {
+    return NamespacePath.compareNames(position, key) >= 0;
+  }
+
+  /** Takes the file at the last key. */
   void file(String name, ObjectStatus file) {
-    position = name;
     held.computeIfAbsent(name, Held::new).file = file;
   }
 
-  /** Takes the next directory, in the order of keys `name/`. */
+  /** Takes the directory at the last key. */
   void directory(String name) {
-    position = name + "/";
     // If it was asked for ahead of its turn, it has been given out or was not there then.
     if (!settled.remove(name)) {
       held.computeIfAbsent(name, Held::new).directory = true;
@@ -74,6 +83,10 @@ final class HeldNames {
   /** No more entries come. */
   void end() {
     ended = true;
+  }
+
+  boolean isEnded() {
+    return ended;
   }
 
   /** The next entry by name; null if it must wait, or if there is none. */
@@ -91,17 +104,16 @@ final class HeldNames {
    * would come last. Null if there is none.
    */
   String awaited() {
-    if (held.isEmpty() || ended) {
-      return null;
-    }
-    Held first = held.firstEntry().getValue();
-    String name = first.name;
+    return held.isEmpty() || ended ? null : awaitedBefore(held.firstKey());
+  }
+
+  /** As {@link #awaited}, for any name. */
+  String awaitedBefore(String name) {
     for (int end = 1; end <= name.length(); end++) {
-      boolean possible = end == name.length() ? !first.directory : name.charAt(end) < '/';
-      if (possible) {
+      if (end == name.length() || name.charAt(end) < '/') {
         String directory = name.substring(0, end);
         if (NamespacePath.compareNames(directory, startAfter) > 0
-            && NamespacePath.compareNames(position, directory + "/") < 0
+            && !hasPassed(directory + "/")
             && !settled.contains(directory)) {
           return directory;
         }

@@ -18,7 +18,7 @@ import java.util.List;
  * Lists the children of a directory one page of keys at a time, and reorders the keys by name. The
  * names that are held back for this are bounded. Past the bound, the listing looks up the directory
  * that it is waiting for. That is rare: it takes many names like {@code part-00001}, which a
- * directory {@code part} could follow.
+ * directory {@code part} could follow. A range also looks up such directories at its end.
  */
 final class ObjectListing implements UfsListing {
   /** Names that may be held back before a lookup is sent; a few hundred bytes each. */
@@ -31,6 +31,10 @@ final class ObjectListing implements UfsListing {
   private final String path;
   private final String prefix;
   private final String startAfter;
+
+  /** Null if the listing has no end. */
+  private final String endAt;
+
   private final int pageEntries;
   private final HeldNames names;
   private final Deque<Held> ready = new ArrayDeque<>();
@@ -41,11 +45,13 @@ final class ObjectListing implements UfsListing {
   private int attempts;
   private boolean ended;
 
-  ObjectListing(ObjectLookup lookup, String path, String startAfter, int pageEntries) {
+  ObjectListing(
+      ObjectLookup lookup, String path, String startAfter, String endAt, int pageEntries) {
     this.lookup = lookup;
     this.path = path;
     this.prefix = lookup.bucket().directoryKey(path);
     this.startAfter = startAfter;
+    this.endAt = endAt;
     this.pageEntries = pageEntries;
     this.keys = KeyStream.children(lookup.bucket(), prefix, startAfter);
     this.names = new HeldNames(startAfter);
@@ -57,7 +63,7 @@ final class ObjectListing implements UfsListing {
       throw new IllegalStateException("the listing has ended");
     }
     ended = true;
-    if (ready.isEmpty() && !keys.ended()) {
+    if (ready.isEmpty() && !names.isEnded()) {
       read(deadline);
     }
     Page page = page();
@@ -71,19 +77,27 @@ final class ObjectListing implements UfsListing {
       accept(item);
     }
     if (keys.ended()) {
-      if (!seen && hasAppeared(deadline)) {
+      boolean checksDirectory = endAt == null || startAfter.isEmpty();
+      if (!seen && checksDirectory && hasAppeared(deadline)) {
         restart(deadline);
         return;
+      }
+      names.end();
+    } else if (endAt != null && names.hasPassed(endAt)) {
+      for (String awaited; (awaited = names.awaitedBefore(endAt)) != null; ) {
+        settle(awaited, deadline);
       }
       names.end();
     }
     release();
     while (names.size() > HELD_NAMES) {
-      String awaited = names.awaited();
-      boolean there = lookup.isDirectory(UfsPath.child(path, awaited), deadline);
-      names.settle(awaited, there);
+      settle(names.awaited(), deadline);
       release();
     }
+  }
+
+  private void settle(String directory, StoreDeadline deadline) {
+    names.settle(directory, lookup.isDirectory(UfsPath.child(path, directory), deadline));
   }
 
   private void accept(ListedPage.Entry<ObjectStatus> item) {
@@ -96,15 +110,24 @@ final class ObjectListing implements UfsListing {
     }
     boolean directory = rest.endsWith("/");
     String name = directory ? rest.substring(0, rest.length() - 1) : rest;
+    names.pass(rest);
     if (!NamespacePath.isValidComponent(name)) {
-      unreadable.add(Unmirrored.badName(name));
-    } else if (NamespacePath.compareNames(name, startAfter) <= 0) {
+      // Only its key assigns it to exactly one range.
+      if (isInRange(rest)) {
+        unreadable.add(Unmirrored.badName(name));
+      }
+    } else if (!isInRange(name)) {
       return;
     } else if (directory) {
       names.directory(name);
     } else if (!lookup.bucket().hides(item.object())) {
       names.file(name, item.object());
     }
+  }
+
+  private boolean isInRange(String name) {
+    return NamespacePath.compareNames(name, startAfter) > 0
+        && (endAt == null || NamespacePath.compareNames(name, endAt) <= 0);
   }
 
   private void release() {
@@ -153,7 +176,7 @@ final class ObjectListing implements UfsListing {
         entries.add(next.file().toFile(next.name()));
       }
     }
-    Page page = new Page(entries, hidden, ready.isEmpty() && keys.ended(), notes);
+    Page page = new Page(entries, hidden, ready.isEmpty() && names.isEnded(), notes);
     notes.clear();
     return page;
   }

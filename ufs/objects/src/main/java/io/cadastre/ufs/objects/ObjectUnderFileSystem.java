@@ -83,9 +83,18 @@ public abstract class ObjectUnderFileSystem implements UnderFileSystem {
 
   @Override
   public UfsListing list(String path, String startAfter, StoreDeadline deadline) {
+    return list(path, startAfter, null, deadline);
+  }
+
+  @Override
+  public UfsListing list(String path, String startAfter, String endAt, StoreDeadline deadline) {
     UfsPath.check(path);
+    if (endAt != null && !supportsListingRanges()) {
+      return UnderFileSystem.super.list(path, startAfter, endAt, deadline);
+    }
     bucket.begin(deadline);
-    return new ObjectListing(lookup, path, startAfter == null ? "" : startAfter, pageEntries);
+    return new ObjectListing(
+        lookup, path, startAfter == null ? "" : startAfter, endAt, pageEntries);
   }
 
   @Override
@@ -131,6 +140,11 @@ public abstract class ObjectUnderFileSystem implements UnderFileSystem {
 
   @Override
   public boolean supportsFlatListing() {
+    return !bucket.hasDirectories();
+  }
+
+  @Override
+  public boolean supportsListingRanges() {
     return !bucket.hasDirectories();
   }
 

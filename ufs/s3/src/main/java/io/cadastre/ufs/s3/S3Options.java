@@ -82,9 +82,9 @@ public record S3Options(
   static final String RETRIES_MAX = "s3.retries.max";
   static final String CONNECTIONS_MAX = "s3.connections.max";
 
-  /** Twice the ranges of a load. A connection is opened only when a request needs it. */
+  /** More than the 128 ranges of a read. A connection is opened only when a request needs it. */
   private static final int DEFAULT_CONNECTIONS =
-      Math.max(64, Math.min(512, 16 * Runtime.getRuntime().availableProcessors()));
+      Math.clamp(16L * Runtime.getRuntime().availableProcessors(), 160, 512);
 
   static final String CONNECT_TIMEOUT = "s3.connect.timeout";
   static final String REQUEST_TIMEOUT = "s3.request.timeout";

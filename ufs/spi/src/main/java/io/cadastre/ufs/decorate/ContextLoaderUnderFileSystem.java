@@ -54,8 +54,8 @@ public final class ContextLoaderUnderFileSystem extends ForwardingUnderFileSyste
   }
 
   @Override
-  public UfsListing list(String path, String startAfter, StoreDeadline deadline) {
-    UfsListing listing = within(() -> store.list(path, startAfter, deadline));
+  public UfsListing list(String path, String startAfter, String endAt, StoreDeadline deadline) {
+    UfsListing listing = within(() -> store.list(path, startAfter, endAt, deadline));
     return new UfsListing() {
       @Override
       public Page next(StoreDeadline deadline) {

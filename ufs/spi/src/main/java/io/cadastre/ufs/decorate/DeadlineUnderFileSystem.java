@@ -57,9 +57,9 @@ public final class DeadlineUnderFileSystem extends ForwardingUnderFileSystem {
   }
 
   @Override
-  public UfsListing list(String path, String startAfter, StoreDeadline deadline) {
+  public UfsListing list(String path, String startAfter, String endAt, StoreDeadline deadline) {
     UfsListing listing =
-        pool.call(() -> store.list(path, startAfter, deadline), UfsListing::close, deadline);
+        pool.call(() -> store.list(path, startAfter, endAt, deadline), UfsListing::close, deadline);
     CutOffPages<UfsListing.Page> pages = new CutOffPages<>(pool, listing::next, listing::close);
     return new UfsListing() {
       @Override

@@ -84,9 +84,18 @@ abstract class ForwardingUnderFileSystem implements UnderFileSystem {
   }
 
   @Override
-  public UfsListing list(String path, String startAfter, StoreDeadline deadline) {
+  public final UfsListing list(String path, String startAfter, StoreDeadline deadline) {
+    return list(path, startAfter, null, deadline);
+  }
+
+  @Override
+  public UfsListing list(String path, String startAfter, String endAt, StoreDeadline deadline) {
     UfsListing listing =
-        around(RequestType.LISTING, "list", deadline, () -> store.list(path, startAfter, deadline));
+        around(
+            RequestType.LISTING,
+            "list",
+            deadline,
+            () -> store.list(path, startAfter, endAt, deadline));
     return new UfsListing() {
       @Override
       public Page next(StoreDeadline deadline) {
@@ -382,6 +391,11 @@ abstract class ForwardingUnderFileSystem implements UnderFileSystem {
   @Override
   public boolean hasCheapFileStatus() {
     return store.hasCheapFileStatus();
+  }
+
+  @Override
+  public boolean supportsListingRanges() {
+    return store.supportsListingRanges();
   }
 
   @Override

@@ -28,8 +28,8 @@ final class ImpersonatingView extends ForwardingUnderFileSystem {
   // Some decorators override these reads, which do not depend on the user.
 
   @Override
-  public UfsListing list(String path, String startAfter, StoreDeadline deadline) {
-    return decorator.list(path, startAfter, deadline);
+  public UfsListing list(String path, String startAfter, String endAt, StoreDeadline deadline) {
+    return decorator.list(path, startAfter, endAt, deadline);
   }
 
   @Override

@@ -180,6 +180,23 @@ public interface UnderFileSystem extends AutoCloseable {
   UfsListing list(String path, String startAfter, StoreDeadline deadline);
 
   /**
+   * Opens a listing of a range of a directory's children. Adjacent ranges together show the entries
+   * of one whole listing, and each unreadable entry once. If the directory is missing, a range with
+   * both ends may be empty instead of failing.
+   *
+   * @param endAt greater names are not listed; null to list all
+   * @throws UfsException UNSUPPORTED for an end unless {@link #supportsListingRanges()} is true;
+   *     otherwise as for a listing without an end
+   */
+  default UfsListing list(String path, String startAfter, String endAt, StoreDeadline deadline) {
+    if (endAt != null) {
+      throw new UfsException(
+          UfsException.Kind.UNSUPPORTED, "The store cannot list a range of " + uriOf(path));
+    }
+    return list(path, startAfter, deadline);
+  }
+
+  /**
    * Opens a listing of a range of the keys below a directory. Keys have the form that {@link
    * UfsFlatListing} defines, and compare as unsigned UTF-8 bytes. Several threads may list ranges
    * of one directory concurrently. Like {@link #list}, it may be lazy. A missing directory and an
@@ -468,6 +485,14 @@ public interface UnderFileSystem extends AutoCloseable {
 
   /** Whether the store itself lists in byte order, so that {@code startAfter} saves work. */
   default boolean supportsOrderedListing() {
+    return false;
+  }
+
+  /**
+   * Whether a directory can be listed in concurrent ranges. The directory must have no identity
+   * that could change between them. No I/O.
+   */
+  default boolean supportsListingRanges() {
     return false;
   }
 

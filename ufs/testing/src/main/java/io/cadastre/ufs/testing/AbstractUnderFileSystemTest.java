@@ -437,6 +437,25 @@ public abstract class AbstractUnderFileSystemTest {
     assertThat(names("")).containsExactly("f");
   }
 
+  @Test
+  @Tag(READS)
+  void aRangeOfNamesIsAPartOfTheListingOrIsRefused() throws Exception {
+    plant();
+    List<String> all = names("t");
+    if (!store.supportsListingRanges()) {
+      assertFails(Kind.UNSUPPORTED, () -> store.list("t", null, "a", soon()));
+      return;
+    }
+    for (String point : List.of("a", "a-", "a-b", "a0", "b", "zz", "\ud83d\ude00")) {
+      List<String> joined = new ArrayList<>();
+      readAll(store.list("t", null, point, soon()))
+          .entries()
+          .forEach(one -> joined.add(one.name()));
+      joined.addAll(names("t", point));
+      assertThat(joined).as(point).isEqualTo(all);
+    }
+  }
+
   // Flat listings.
 
   @Test
@@ -1043,9 +1062,13 @@ public abstract class AbstractUnderFileSystemTest {
   }
 
   protected static UfsListing.Page readAll(UnderFileSystem from, String path, String startAfter) {
+    return readAll(from.list(path, startAfter, soon()));
+  }
+
+  private static UfsListing.Page readAll(UfsListing listing) {
     List<UfsStatus> entries = new ArrayList<>();
     List<UfsListing.UnreadableEntry> unreadable = new ArrayList<>();
-    try (UfsListing listing = from.list(path, startAfter, soon())) {
+    try (listing) {
       UfsListing.Page page;
       do {
         page = listing.next(soon());

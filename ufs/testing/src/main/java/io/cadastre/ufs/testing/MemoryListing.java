@@ -1,5 +1,6 @@
 package io.cadastre.ufs.testing;
 
+import io.cadastre.core.path.NamespacePath;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsException.Kind;
 import io.cadastre.ufs.spi.UfsListing;
@@ -13,15 +14,18 @@ final class MemoryListing implements UfsListing {
   private final MemoryUnderFileSystem files;
   private final String path;
   private final Node directory;
+  private final String endAt;
   private String after;
   private int pages;
   private boolean ended;
 
-  MemoryListing(MemoryUnderFileSystem files, String path, Node directory, String after) {
+  MemoryListing(
+      MemoryUnderFileSystem files, String path, Node directory, String after, String endAt) {
     this.files = files;
     this.path = path;
     this.directory = directory;
     this.after = after;
+    this.endAt = endAt;
   }
 
   @Override
@@ -46,6 +50,9 @@ final class MemoryListing implements UfsListing {
     List<UfsStatus> entries = new ArrayList<>();
     List<UnreadableEntry> unreadable = new ArrayList<>();
     for (Map.Entry<String, Node> child : directory.children.tailMap(after, false).entrySet()) {
+      if (endAt != null && NamespacePath.compareNames(child.getKey(), endAt) > 0) {
+        break;
+      }
       if (entries.size() + unreadable.size() == files.pageEntries()) {
         return new Page(entries, unreadable, false);
       }

@@ -96,7 +96,15 @@ public final class MemoryUnderFileSystem implements UnderFileSystem {
 
   @Override
   public UfsListing list(String path, String startAfter, StoreDeadline deadline) {
+    return list(path, startAfter, null, deadline);
+  }
+
+  @Override
+  public UfsListing list(String path, String startAfter, String endAt, StoreDeadline deadline) {
     UfsPath.check(path);
+    if (endAt != null && !supportsListingRanges()) {
+      return UnderFileSystem.super.list(path, startAfter, endAt, deadline);
+    }
     Node directory =
         request(
             StoreOperation.LIST,
@@ -113,7 +121,7 @@ public final class MemoryUnderFileSystem implements UnderFileSystem {
               checkReadable(node, path);
               return node;
             });
-    return new MemoryListing(this, path, directory, startAfter == null ? "" : startAfter);
+    return new MemoryListing(this, path, directory, startAfter == null ? "" : startAfter, endAt);
   }
 
   @Override
@@ -328,6 +336,11 @@ public final class MemoryUnderFileSystem implements UnderFileSystem {
   @Override
   public boolean supportsOrderedListing() {
     return true;
+  }
+
+  @Override
+  public boolean supportsListingRanges() {
+    return store.flat() && !store.directories();
   }
 
   @Override

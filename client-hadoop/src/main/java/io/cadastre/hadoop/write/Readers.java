@@ -14,6 +14,11 @@ import java.util.List;
  * The descriptors with which this process is about to read a local file. Hadoop does not tell a
  * target's file system the source of a copy. But if such a descriptor has reached the end of the
  * old target when the copy ends, then the target is the source. Finds none without Linux's /proc.
+ *
+ * <p>Other copies onto the same file cannot be detected. A move from the store's hdfs or s3a URL
+ * deletes the file. A copy to its file URL empties it, unless the shell writes a temporary name. A
+ * move to its hdfs URL keeps it, and so does one to s3a, unless it was last written in the same
+ * second.
  */
 final class Readers {
   private static final Path DESCRIPTORS = Paths.get("/proc/self/fd");

@@ -54,7 +54,7 @@ class MemoryLimitsTest {
 
   @Test
   void theManualHasTheShareOfEachBound() throws IOException {
-    String page = Files.readString(Path.of("../docs/operating/memory.md"));
+    String page = Files.readString(Path.of("../docs/operating/sizing.md"));
     for (MemoryBound bound : MemoryBound.values()) {
       assertThat(page).contains("| `" + bound.label() + "` | " + bound.percent() + "%");
     }

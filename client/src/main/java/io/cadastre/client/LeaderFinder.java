@@ -33,6 +33,9 @@ import java.util.function.BooleanSupplier;
  *
  * <p>A leader that is older than {@link ClientSettings#oldestRelease} fails the calls, and such a
  * follower gets no reads.
+ *
+ * <p>Probes long-poll, because plain polling by many clients would use so much CPU that a new
+ * leader could miss its first heartbeats.
  */
 final class LeaderFinder {
   static final String LEADER_ROLE = "LEADER";

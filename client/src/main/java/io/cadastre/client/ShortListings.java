@@ -11,6 +11,9 @@ import java.util.Optional;
 /**
  * Requests a whole listing in one pipelined call, which costs much less than a stream. A master
  * serves it if the directory is small and fresh. Stateless.
+ *
+ * <p>A due directory needs a stream too. Its size is unknown before the sync, and if it were too
+ * large, the stream would list the store a second time.
  */
 final class ShortListings {
   private ShortListings() {}

@@ -21,6 +21,11 @@ import java.util.zip.CRC32;
  * master-VERSION-CONTENT.jsa} or {@code .aot}. The JVM ignores an archive if a library has another
  * size or time, so the name covers those. It also covers the contents of our own libraries, because
  * two builds may share size and time. Used by one thread.
+ *
+ * <p>The training run starts three masters twice, because elections, replication and recovery load
+ * classes that an empty master does not. The archive of commands builds on the JVM's own: a
+ * complete one saves little CPU time, and the first command would wait for a second JVM to build
+ * it.
  */
 public final class ClassArchive {
   private static final String REHEARSAL_MAIN = "io.cadastre.server.bootstrap.StartRehearsal";

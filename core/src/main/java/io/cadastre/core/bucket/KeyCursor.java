@@ -27,6 +27,15 @@ import java.util.Set;
  *       the cost of one request for each level; otherwise a new range starts at what it found.
  * </ul>
  *
+ * <p>MinIO counts keys before {@code start-after} against the page and then reports the end, also
+ * for a token whose cache it has lost.
+ *
+ * <p>SeaweedFS reads {@code start-after} as a path, and invents entries if that is outside the
+ * prefix. It counts empty directories against {@code max-keys}, and then reports the end. Ozone
+ * with real directories lists by name, and a prefix that names a directory selects only that
+ * directory. Without a prefix, its token that ends at a directory skips the contents. Ozone's order
+ * of characters has its own check, {@code MixedOrderCheck}.
+ *
  * @param <T> what the caller keeps of an object
  */
 public final class KeyCursor<T> {

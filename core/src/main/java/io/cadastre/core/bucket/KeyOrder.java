@@ -13,6 +13,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>One request distinguishes the two. It starts just before the keys of a directory, but after
  * the directory's name, so only a store that lists by key returns a key of that directory. Any
  * other response proves nothing, because the directory may have been emptied. Thread-safe.
+ *
+ * <p>A failed probe is repeated at doubling intervals. Each master and gateway remembers the result
+ * for each mount.
  */
 public final class KeyOrder {
   /** The mount option that selects the {@link Trust}. */

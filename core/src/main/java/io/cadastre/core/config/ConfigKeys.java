@@ -19,6 +19,10 @@ import java.util.Optional;
  * regenerate {@code docs/reference/configuration.md} with {@code ConfigReferenceTest}. The
  * initializer of this class reads the sections, so a section and its value types must not use this
  * class.
+ *
+ * <p>Read a key once, when its component is constructed. List a renamed key in {@code RenamedKeys}
+ * for one release. Then run {@code scripts/lib/generate-manifests}, because the Helm chart knows
+ * every key.
  */
 public final class ConfigKeys
     implements ClusterKeys,

@@ -12,6 +12,8 @@ import java.util.regex.Pattern;
  *
  * <p>A double quote opens anywhere. A single or typographic quote opens only at the start of a word
  * or value, so {@code o'brien} needs none. Nothing has a special meaning inside quotes.
+ *
+ * <p>Mounts store their excluded names as typed, and no library has the same quotes.
  */
 public final class TypedText {
   private static final Pattern QUOTED =

@@ -5,6 +5,10 @@ import java.util.Locale;
 /**
  * The structures that grow with use, each with its share of a {@link MemoryBudget}. A structure
  * that counts items also has the estimated heap of one item, with the names of a data lake.
+ *
+ * <p>A new structure also needs a gauge in {@code MemoryGauges}, a case in {@code FullStructures},
+ * and a row in the manual's memory budget. If each sync, mount or event source has its own
+ * instance, let the instances share a {@code MemoryPool}.
  */
 public enum MemoryBound {
   LIST_CACHE(Area.HEAP, 15, 1),

@@ -16,6 +16,9 @@ import java.util.concurrent.TimeUnit;
  * no limit, so the tasks of one share never delay those of another. Thread-safe.
  *
  * <p>A borrowed thread has the share's name, and the context class loader of the task's submitter.
+ *
+ * <p>With pools for each mount, the number of threads would follow the mounts instead of the
+ * concurrent requests.
  */
 public final class ThreadShare implements Executor, AutoCloseable {
   private static final long IDLE_SECONDS = 30;

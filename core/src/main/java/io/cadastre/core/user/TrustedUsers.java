@@ -9,7 +9,12 @@ import java.net.Socket;
 import java.net.SocketAddress;
 import java.util.Optional;
 
-/** Whose connections a master serves without credentials. Thread-safe. */
+/**
+ * Whose connections a master serves without credentials. Thread-safe.
+ *
+ * <p>It asks the kernel who owns the client's socket, once for each connection to any port. A
+ * master does not start on a system that hides the owners.
+ */
 @FunctionalInterface
 public interface TrustedUsers {
   TrustedUsers ALL = (client, server) -> Optional.empty();

@@ -25,6 +25,11 @@ import org.slf4j.LoggerFactory;
  * write is repeated until it succeeds.
  *
  * <p>Thread-safe and lock-free. Only {@link #close} waits, for a bounded time.
+ *
+ * <p>Log4j's {@code Async} appender could replace only {@code QueuedAppender}, because the audit
+ * log and standard error need this queue anyway. It neither repeats a failed write, nor reports a
+ * gap, nor reserves room for the reason of a halt. Lines are written in blocks, because waking a
+ * thread for each line costs more than a stat.
  */
 public final class LogQueue<T> implements AutoCloseable {
   /** A destination whose write takes longer is stuck. */

@@ -25,6 +25,11 @@ import java.util.function.Supplier;
  *
  * <p>The rows are in the state hash, so any change to what this class writes needs a new format
  * level. They hold no times of directories, because those depend on where batches end.
+ *
+ * <p>A row holds the attributes of the restricted directories above its path, because they may be
+ * gone when it is read. The entries of a renamed directory get rows too, because a reader may see
+ * only the destination. If one log entry derives more than 64 MB, the feed discards its rows, and
+ * its readers list again.
  */
 final class FeedObserver implements TreeObserver {
   /** Bounds the time for which a rename stops the apply thread. Readers list a larger directory. */

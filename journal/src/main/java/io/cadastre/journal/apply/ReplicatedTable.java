@@ -15,6 +15,10 @@ import java.util.Set;
  * therefore be bounded, and its image must change rarely. An implementation has no state of its
  * own.
  *
+ * <p>To add a table, add a constant with the new format level to {@code Family}, just before STATE,
+ * because the state hash depends on their order. Snapshots, backups and {@code journal verify} then
+ * include the listed table.
+ *
  * @param <T> the image; immutable
  */
 public abstract class ReplicatedTable<T> {

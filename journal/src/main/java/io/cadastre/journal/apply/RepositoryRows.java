@@ -10,6 +10,9 @@ import java.util.Optional;
  * The identity of the backup repository at each URI that this epoch has written to. The rows are in
  * the family {@code events}, which also holds positions in outside systems that a new epoch
  * forgets. No mount names them, so they are not event sources.
+ *
+ * <p>They need no format level. A leader of the previous release removes them, and the next newer
+ * leader journals them again.
  */
 public final class RepositoryRows {
   static final String PREFIX = "repository ";

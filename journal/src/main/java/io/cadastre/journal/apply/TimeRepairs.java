@@ -17,6 +17,10 @@ import java.util.List;
  * <p>A repair takes effect when a term begins, so no leader ever sees its clock go back. It does
  * not rewrite the namespace. Readers recognize the times from before it by their state index
  * ({@link #index}), or because they lie in the future ({@link AppliedView#pastMillis}).
+ *
+ * <p>Every reader of a stored time must use one of these two rules. An operation id from before the
+ * repair's time is refused, because the jump may have removed its response and its watermark. The
+ * response of an id from the future becomes a watermark, which stays until that time.
  */
 public final class TimeRepairs {
   private final TimeRepairRow row;

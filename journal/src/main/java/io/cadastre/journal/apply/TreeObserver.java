@@ -14,6 +14,9 @@ package io.cadastre.journal.apply;
  * `directories` still has the inode's old place. The parent may be in a subtree that was removed.
  *
  * <p>The creation of the root and changes of sync marks are not reported.
+ *
+ * <p>A new observer may write rows only from a new format level on, or the replicas differ during
+ * an upgrade.
  */
 interface TreeObserver {
   /** An inode was created. A new directory is empty. */

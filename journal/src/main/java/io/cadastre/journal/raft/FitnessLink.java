@@ -7,6 +7,9 @@ import java.util.Optional;
  * Connects a master's fitness checks to Raft. Members exchange their reports over the Raft port, so
  * the exchange continues while a client port is blocked. The methods run on Raft's threads, and
  * must not block. They only influence who leads; Raft's safety does not depend on them.
+ *
+ * <p>A master pulls each report and dates it by its own request, so a delayed message never looks
+ * recent.
  */
 public interface FitnessLink {
   /** For a member without fitness checks. */

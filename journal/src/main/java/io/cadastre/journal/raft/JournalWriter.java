@@ -35,6 +35,10 @@ import org.slf4j.LoggerFactory;
  * term. An entry that the log places in another term has no effect (the term fence).
  *
  * <p>Thread-safe. A dedicated thread packs the entries, and the master halts if that thread dies.
+ *
+ * <p>LZ4 compresses a large entry, which shortens its transfer, its write and its read at startup.
+ * The JDK's Deflater is much slower, and a native library would have to be unpacked at each start.
+ * The leader steps down if the outcome of an append is unknown.
  */
 public final class JournalWriter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JournalWriter.class);

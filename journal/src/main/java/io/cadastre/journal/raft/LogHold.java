@@ -22,6 +22,9 @@ import org.slf4j.LoggerFactory;
  * limited size, which may grow with the inode store. A member that fetches a checkpoint gets all
  * that it needs, until it has caught up or has been silent for long. Beyond the configured size,
  * both get only what the disk can spare. Thread-safe.
+ *
+ * <p>The default limit also stops at one entry for each kilobyte of heap, because Ratis indexes
+ * every entry in memory.
  */
 final class LogHold {
   private static final Logger LOG = LoggerFactory.getLogger(LogHold.class);

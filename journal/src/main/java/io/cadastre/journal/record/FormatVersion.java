@@ -9,6 +9,14 @@ import java.util.TreeMap;
  * a format level, which determines the kinds of record that its leader may write. A journaled
  * record raises the level once every member has announced that it supports the new one. A level is
  * named here while a master can serve below it, and afterwards in {@code OldLevels}.
+ *
+ * <p>Prefer a new field to a new kind of record, if its absence keeps the old meaning. Otherwise
+ * add a message to {@code JournalRecord.kind}, name a new level here, raise {@code LEVEL}, and add
+ * it to {@code RELEASES}. Below that level, the operation must fail with UNSUPPORTED, and name
+ * {@code cadastre quorum finalize-upgrade}. Implement the effect in a {@code ReplicatedTable}, or
+ * for large state in {@code TreeRows} or {@code RecordApplier} with a factory in {@code Records}.
+ * Let {@code RandomJournal} write the record, and add a storage directory as {@code
+ * GoldenFormatTest} explains. Never regenerate an existing one.
  */
 public final class FormatVersion {
   /**

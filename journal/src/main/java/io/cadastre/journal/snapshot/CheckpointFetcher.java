@@ -26,6 +26,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>One thread calls {@link #fetch}, which downloads several files at a time. Any thread may read
  * the progress.
+ *
+ * <p>Files are stored under their SHA-256, so it fetches only those that this member lacks. Two
+ * members never write identical files, so that helps most when the same member serves again.
  */
 public final class CheckpointFetcher {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointFetcher.class);

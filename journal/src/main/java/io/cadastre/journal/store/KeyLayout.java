@@ -30,6 +30,14 @@ import java.util.Arrays;
  * totals      directory id                 TotalsRow: sums and maxima over everything below
  * incomplete  parent id, name              8 bytes: creation time of this incomplete file, UTC ms
  * leases      parent path, 0, name         WriteLeaseRow: the uploads to this path
+ * key-leases  lease id                     PutKeyLease
+ * keys        directory id                 DirectoryKeys
+ * tokens      token id                     PutToken
+ * feeds       feed id                      FeedRow
+ * feed-changes feed id, sequence           FeedChangeRow
+ * skipped     parent id, directory id      SkippedRow
+ * hidden      parent id, name              InodeBody: the permissions of an excluded entry
+ *             2^62 + mount id, store path  InodeBody: the retained attributes of a deleted name
  * state       fixed names, see StateKeys   positions and counters
  * </pre>
  */

@@ -42,6 +42,11 @@ import java.util.UUID;
  * Builds a master's storage from a backup, either for a clone or to recover the cluster that was
  * backed up. The backup is first loaded, read back and verified next to the existing storage. Only
  * then is the existing storage moved aside.
+ *
+ * <p>The record {@code BeginLife} must have the same effect in every release, so the rules that
+ * keep a clone away from its original's repository and event queues are not part of it. It is entry
+ * 1 of each restored log, and no log has entry 0. A member with empty storage must therefore fetch
+ * a checkpoint, and cannot start its own history.
  */
 public final class JournalRestore {
   private static final DateTimeFormatter SECOND =

@@ -30,6 +30,8 @@ import java.util.UUID;
  * Finds the tokens of a restore point that a take-over must not revive. A token stays only if the
  * latest state of its epoch, and of each later epoch, still has it. Where damage or a gap hides
  * such a state, no token stays.
+ *
+ * <p>The ids of the removed tokens are part of the group id, so all members remove the same ones.
  */
 final class RevokedTokens {
   private final Repository repository;

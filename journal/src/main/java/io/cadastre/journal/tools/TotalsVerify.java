@@ -16,6 +16,9 @@ import java.util.Arrays;
  * Each directory is compared with its own entries and with the stored totals of its subdirectories.
  * By induction, that proves all totals without a walk, in constant memory, also during the count
  * that follows an upgrade.
+ *
+ * <p>The applier does not halt on an implausible total, because all replicas would halt for data
+ * that is only derived.
  */
 final class TotalsVerify {
   private static final byte[] FIRST = new byte[0];

@@ -54,6 +54,19 @@ import java.util.stream.Stream;
 /**
  * Declares every operation of {@link CallRequest}. Dispatch, admission, the audit log and the
  * metrics all read these declarations. A master does not start if one is missing.
+ *
+ * <p>To add an operation, add its request to {@code CallRequest.op} in metadata_service.proto, and
+ * a read's result to {@code CallResponse.result}. Declare it here as a {@code mutation} with a new
+ * class in {@code operation}, as a {@code stateRead} of one view, or as a {@code read} with a
+ * method of {@code NamespaceReads} or {@code LeaderReads}. It needs the trait ADMINISTRATIVE if
+ * operators need it during an overload.
+ *
+ * <p>Then add methods to the client's {@code Operation} and {@code MetadataClient}, and for files,
+ * mounts, policies or tasks to {@code AsyncMetadata}. Add a route, or exempt the operation in
+ * {@code RequestParityTest}, and list a command in its group's {@code Subcommands}. A change of a
+ * writable mount also needs its store change in {@code through}, and its settlement in {@code
+ * IntentResolver}. If its duration grows with a subtree, it must run in steps, with the trait
+ * STEPPED.
  */
 public final class CallSpecs {
   private static final Function<CallRequest, String> NO_SUBJECT = request -> "";

@@ -24,5 +24,9 @@
  *
  * <p>Invariants: a sync never undoes a change that was made while it ran, and it never treats a
  * failed store request as a deletion.
+ *
+ * <p>Each job has one class, so extend that class instead of adding a second code path: {@code
+ * MountFreshness} decides the interval, {@code SyncQueue} starts runs, {@code SpanJoin} joins a
+ * listing with rows, and {@code Overrides} decides what overrides a mark.
  */
 package io.cadastre.server.sync;

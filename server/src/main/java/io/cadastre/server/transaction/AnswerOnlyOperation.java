@@ -9,6 +9,10 @@ import java.util.List;
 /**
  * Journals an answer and no change, so that no later attempt of the call takes effect. It locks no
  * path: attempts of one call exclude each other through {@link InFlightOperations}.
+ *
+ * <p>Retryable errors are never stored, and say nothing about other attempts. A request that
+ * declares itself the only attempt needs no such entry. The Java client declares that until a
+ * response is lost, and a master does for an HTTP request without an id.
  */
 record AnswerOnlyOperation(CallContext call, Done answer) implements Operation {
   static final LockRequest LOCKS = LockRequest.nameLock("answers", LockRequest.Mode.SHARED);

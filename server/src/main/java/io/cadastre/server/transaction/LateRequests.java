@@ -29,6 +29,11 @@ import java.util.function.LongSupplier;
  *
  * <p>A guard is a journaled intent without an effect or locks, so the next leader keeps it. It has
  * the client id 0, which no caller has. Thread-safe.
+ *
+ * <p>A change that the store already shows gets a guard too, because the old leader's client may
+ * resend it. Some changes are not repeated, and keep their locks instead. A file under both names
+ * of a rename may be about to lose its copy to the old leader's undo. The writer of an incomplete
+ * file may still create the path that a late rename or delete would hit.
  */
 public final class LateRequests {
   private static final String GUARD_MILLIS = "retryAfterMillis";

@@ -23,6 +23,10 @@ import java.util.concurrent.TimeUnit;
  * Detects retries of calls that were already answered. The responses are rows of the inode store,
  * which this class looks up. It also tracks how far each client has acknowledged its responses
  * (RIFL's "first incomplete", Lee et al., SOSP 2015), so that those can expire early. Thread-safe.
+ *
+ * <p>The id of a rename or delete on a mount, which can take hours, does not expire while the
+ * change is running or has a stored response. The keys of responses omit the id's time, so one
+ * range delete removes a client's responses.
  */
 public final class OperationTable {
   /** Far more than synchronized clocks differ, and far less than the default window of ids. */

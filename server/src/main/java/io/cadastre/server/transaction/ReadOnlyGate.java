@@ -18,6 +18,8 @@ import java.util.function.Supplier;
  * <p>A change is counted before it reads the switch, and {@link #status} reads the switch before
  * the count. So if the status is on with nothing finishing, no change commits until the switch is
  * turned off.
+ *
+ * <p>Apply ignores the switch, because syncs write the same kinds of record as clients do.
  */
 public final class ReadOnlyGate {
   /** Context key that tells this refusal from that of a read-only mount. */

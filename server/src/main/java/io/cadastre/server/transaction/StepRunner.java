@@ -22,6 +22,9 @@ import org.slf4j.LoggerFactory;
  * Runs the {@link Steps} of one intent: a step, then its progress into the journal, then the next
  * step. Each step queues for a store thread anew, so other changes of the mount get their turns.
  * After a pause, the leader's settler calls {@link #step} again.
+ *
+ * <p>An operation that needs a lock of a lengthy change fails immediately, because waiting would
+ * block the neighboring paths.
  */
 public final class StepRunner {
   private static final Logger LOG = LoggerFactory.getLogger(StepRunner.class);

@@ -27,6 +27,9 @@ import org.slf4j.LoggerFactory;
  *   <li>The log's segments go; the checkpoint's entry and members take their place.
  *   <li>`incoming/ready` goes: the swap is done. What is left over is deleted.
  * </ol>
+ *
+ * <p>The swap happens only if this member's log ends at or before the checkpoint, so it discards no
+ * acknowledged entry.
  */
 public final class StoreSwap {
   private static final Logger LOG = LoggerFactory.getLogger(StoreSwap.class);

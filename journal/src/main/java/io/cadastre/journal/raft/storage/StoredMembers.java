@@ -16,6 +16,9 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 /**
  * The members in force, in the store: a copy of it says who they are. The applier notes them; what
  * an earlier release has applied, and not noted, is known to Raft.
+ *
+ * <p>Each configuration is written together with the applied index, because a checkpoint with an
+ * outdated membership could elect a second leader.
  */
 public final class StoredMembers {
   private StoredMembers() {}

@@ -29,6 +29,9 @@ import javax.net.ssl.SSLSession;
 /**
  * Identifies the sender of a request by its token, or else by the certificate of its connection.
  * {@link CallerResolver} decides what the sender may do. Thread-safe.
+ *
+ * <p>A follower may not have applied a new token yet. Over HTTP it catches up before it rejects a
+ * token, and the Java client turns to the leader.
  */
 public final class Authenticator {
   private static final String BEARER = "Bearer ";

@@ -19,6 +19,11 @@ import java.util.regex.Pattern;
 /**
  * Determines the user that a call runs as, and whether that user is authorized. With SIMPLE
  * authentication, a caller without credentials is trusted if its connection is.
+ *
+ * <p>For an impersonated call, it ignores the groups in the request, refuses the superuser's name,
+ * and removes the supergroup and the operators' group. A forwarded call's origin is trusted only
+ * from a sender with a master's certificate. With SIMPLE authentication a master looks like any
+ * client, so only the origin's address is taken, and the real peer is logged as {@code via}.
  */
 public final class CallerResolver {
   private static final int MAX_NAME = 255;

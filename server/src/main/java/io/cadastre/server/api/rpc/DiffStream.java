@@ -23,6 +23,9 @@ import java.util.concurrent.TimeUnit;
  * Sends what a comparison finds as fast as the client takes it. The comparison waits for the
  * client, in bounded memory, and ends if the client leaves, takes nothing for as long as a reader
  * is waited for, or the term ends meanwhile. Called by the run's threads and the network's.
+ *
+ * <p>A comparison uses the master's credentials, so users may compare only a directory that they
+ * may list. Subtrees and unknown paths need a superuser.
  */
 final class DiffStream implements DifferenceListener, RunningCalls.Cancellable {
   private static final int MAX_WAITING = 2_000;

@@ -31,6 +31,8 @@ import org.slf4j.LoggerFactory;
  * be restored. The archiver reads its position from the repository, so a new leader resumes the
  * work. The other masters read that position periodically, because they too keep their log entries
  * until those are archived.
+ *
+ * <p>Applied entries never change, so it does no harm if two leaders write the same ones.
  */
 public final class LogArchiver implements LeaderTask, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LogArchiver.class);

@@ -13,6 +13,10 @@ import java.util.function.Predicate;
  * failures are less severe than that one. This is the multiset order of Dershowitz and Manna, which
  * has no cycles. So lasting problems can move leadership only a bounded number of times.
  *
+ * <p>The successor's passing period must overlap the leader's failing one, which tells a local
+ * fault from a shared one. The successor's electors are counted, because the election needs its
+ * links and not the leader's.
+ *
  * @param timeout the base of all waiting times
  */
 record Rules(Duration timeout) {

@@ -17,6 +17,9 @@ import java.util.function.LongSupplier;
  * <p>It must work while any other thread is stuck. So it takes no lock, writes no log and touches
  * no disk. It reads only what other threads have published, and its only action is to stop the
  * leader's heartbeats.
+ *
+ * <p>A transfer needs Ratis' server lock, which Ratis holds while it waits for the disk. That is
+ * why the watchdog can also renounce the term.
  */
 final class Watchdog {
   /**

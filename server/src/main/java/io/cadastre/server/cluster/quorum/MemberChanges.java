@@ -27,6 +27,10 @@ import java.util.stream.Collectors;
 /**
  * Changes the membership of a running cluster, one member at a time. Runs on the leader, and
  * blocks. Each change is idempotent: a repeated request skips what is already done.
+ *
+ * <p>A joining master gets a unique Raft id, so an empty disk cannot vote for the member that it
+ * replaces. It fetches a checkpoint before it becomes a member. A voter that becomes a reader
+ * restarts inside its process, because Ratis assigns that role only at startup.
  */
 public final class MemberChanges {
   /** A member that is further behind when it becomes a voter could delay commits. */

@@ -26,6 +26,11 @@ import java.util.Optional;
  * Builds one page of a feed from one view. It first delivers the stored changes. Only when the
  * reader has reached the view's state does it continue the pending listings, so a listed entry
  * includes exactly the changes that the reader has passed. Used by one thread.
+ *
+ * <p>A reader's first listing must survive restarts, so it cannot hold a view. Instead, a position
+ * holds a sequence number and the ranges of paths that the reader has yet to receive. The same
+ * ranges deliver a moved directory that was too large for rows, and one that a change of
+ * permissions has opened.
  */
 public final class FeedPager {
   private static final int DEFAULT_CHANGES = 1_000;

@@ -26,6 +26,8 @@ import java.util.function.Supplier;
  * lifetime are bounded. An open listing holds a slot of its user's share. The view of an
  * interrupted listing holds none: it is kept for resuming only while there is room. A listing whose
  * client has stopped reading loses its view when others wait for one. Thread-safe.
+ *
+ * <p>A listing takes its slot after its sync, so one that waits for a slow store occupies none.
  */
 public final class ListViews implements AutoCloseable {
   private static final Runnable NOBODY = () -> {};

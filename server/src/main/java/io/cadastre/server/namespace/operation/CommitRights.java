@@ -27,6 +27,9 @@ import java.util.stream.Stream;
  * <p>The cluster cannot tell whose bytes an object holds: the caller may have uploaded nothing, and
  * another program may have rewritten the key. So a commit never opens a file that was closed to its
  * caller, and takes over another user's file only under the caller's write lease.
+ *
+ * <p>A commit would claim an object without an entry, so only a superuser can delete a leased file
+ * of another user from the namespace alone.
  */
 final class CommitRights {
   private final PlanContext context;

@@ -34,6 +34,9 @@ import java.util.Optional;
  *
  * <p>A request holds consecutive children of one directory, with their descendants. Exclusive locks
  * on those children cover everything that the step creates or changes.
+ *
+ * <p>The command could not keep the position: after a kill, it would not know whether its last
+ * batch was applied and then deleted.
  */
 public final class RestoreEntriesOperation implements Operation {
   private final RestoreEntries request;

@@ -25,6 +25,9 @@ import java.util.stream.Collectors;
  * leader. Reads that arrive while it is in flight wait for the next one, because a response is
  * valid only for reads that arrived before its request was sent. Thread-safe; a waiting read
  * occupies no thread.
+ *
+ * <p>The leader announces a commit only after applying it, so it never returns an older state than
+ * a follower did.
  */
 public final class ReadBarriers {
   private static final long PAUSE_MILLIS = 10;

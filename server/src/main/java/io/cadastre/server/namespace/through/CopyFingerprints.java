@@ -30,6 +30,9 @@ import java.util.Map;
  *
  * <p>The updates hide which files another program had rewritten, such as a job's marker. So every
  * other difference between the copies and the rows makes a part of the destination due.
+ *
+ * <p>An invalidation would not be enough, because a checked delete does not sync at the interval
+ * -1.
  */
 final class CopyFingerprints {
   /** Leaves room in the journal operation for one more row and the step's position. */

@@ -34,6 +34,10 @@ import org.slf4j.LoggerFactory;
  * complete the change under a guard ({@link LateRequests}).
  *
  * <p>It also resumes the changes that run in steps, after a failover or a pause.
+ *
+ * <p>The settler also waits for late requests if the store may have looked the same before the
+ * change, as after setting attributes that the inode already had. It cannot see who has caused a
+ * state, so it adopts a directory that another program has created.
  */
 public final class IntentSettler implements LeaderTask {
   private static final Logger LOG = LoggerFactory.getLogger(IntentSettler.class);

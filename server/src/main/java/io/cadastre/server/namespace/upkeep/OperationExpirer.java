@@ -19,6 +19,10 @@ import java.util.concurrent.TimeUnit;
  * while there are too many and their user has more than a fair share. It removes them only by
  * journaled records, so that all replicas keep the same ones. Each removal leaves a watermark, so
  * an id whose answer is gone is refused and never takes effect twice.
+ *
+ * <p>A cluster cannot know that all of its clocks are wrong, so the watermarks of the last 10,000
+ * silent clients always stay. Refusing the whole range of wrong times instead would stop all writes
+ * when that range arrives.
  */
 public final class OperationExpirer implements LeaderTask {
   private static final long PERIOD_MILLIS = 500;

@@ -16,6 +16,9 @@ import java.util.function.BooleanSupplier;
 /**
  * Runs recursive changes of owner, group and mode, a few at a time, in the order of their requests.
  * A new leader finds them in the inode store and resumes them.
+ *
+ * <p>It journals its position once a second, so a new leader may change some entries twice. A
+ * symbolic mode that is not idempotent, such as {@code a+X,u+x}, is therefore refused.
  */
 public final class TreeChanger implements LeaderTask {
   private static final int MAX_RUNNING = 4;

@@ -21,6 +21,9 @@ import java.util.concurrent.atomic.LongAdder;
  * or after the directory's last mark.
  *
  * <p>Thread-safe. It lives as long as its inode store.
+ *
+ * <p>A read that uses a cached block still passes the read barrier, and the checks of freshness and
+ * permissions.
  */
 public class BlockCache {
   /** Caches nothing. */

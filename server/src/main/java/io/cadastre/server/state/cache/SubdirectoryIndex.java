@@ -17,6 +17,8 @@ import java.util.TreeSet;
  *
  * <p>It is not stored. It begins when its master starts, and forgets its oldest reports when it is
  * full; a caller that asks for an earlier index must read the directory instead. Thread-safe.
+ *
+ * <p>A stored index would add two writes for each ancestor to every event.
  */
 public final class SubdirectoryIndex {
   private record Key(long parentId, String name) {}

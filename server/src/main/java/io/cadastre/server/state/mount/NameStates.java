@@ -16,6 +16,10 @@ import java.util.Optional;
 
 /**
  * Decides the {@link NameState} of each name of one mount. Sends no request to a store. Immutable.
+ *
+ * <p>A lookup cannot record skipped entries. So an event for a key that is not a valid path
+ * invalidates all entries of its directory, and a lookup that finds both an object and a directory
+ * outdates the listing.
  */
 public final class NameStates {
   /** A directory with more entries below it is not searched for a kept one. */

@@ -8,7 +8,14 @@ import io.cadastre.ufs.spi.UfsStatus;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** Decides what a sync does with one name. Pure. */
+/**
+ * Decides what a sync does with one name. Pure.
+ *
+ * <p>A sync removes an incomplete file only if nobody can complete it: the store has another kind
+ * of entry at its path, or a file system has a file in place of an ancestor. It completes the file
+ * if a bucket has the object, if a file system has another inode than the writer has reported, or
+ * below a {@code _SUCCESS} that is not older than the file.
+ */
 public final class Decider {
   private Decider() {}
 

@@ -37,6 +37,10 @@ import org.slf4j.LoggerFactory;
  * <p>A recovery invalidates the source's mounts, which costs a full listing. A source that omits
  * only some events would repeat that forever, so each relapse doubles the time for which it must be
  * without fault.
+ *
+ * <p>After the allowed delay, it searches the log of store changes for a report of the changed
+ * path, or of a path above or below it. Without one, the source is failing. The journaled state
+ * includes the newest change that is still waiting, so the next leader can judge it.
  */
 final class SourceMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(SourceMonitor.class);

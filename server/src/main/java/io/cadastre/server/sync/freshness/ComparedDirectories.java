@@ -9,6 +9,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
  *
  * <p>Each id has one slot in a fixed table, and replaces the directory that was there. A forgotten
  * comparison costs one lookup in the store. Thread-safe.
+ *
+ * <p>Followers learn of the comparisons from the leader's responses.
  */
 public final class ComparedDirectories {
   private static final int SLOT_BITS = 16;

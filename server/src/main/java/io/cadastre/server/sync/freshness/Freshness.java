@@ -31,6 +31,10 @@ import java.util.stream.Collectors;
  * due scope that the leader would not, but it never misses one. Sends no request to a store.
  * Thread-safe.
  *
+ * <p>It checks the read's own path, then the mounts below it, then the subtrees with a stricter
+ * policy, and last the keys that clients are uploading. If syncing the last two one by one would
+ * cost more than a listing of the subtree, the subtree is due instead.
+ *
  * @param absent null if the paths that stores have reported absent must not be trusted
  */
 public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {

@@ -19,6 +19,9 @@ import java.util.function.Consumer;
  * since a state index. It descends only where {@link Evidence#arrivalIndex} is newer, stays on one
  * mount, and sends no request to a store. Used by one thread.
  *
+ * <p>A run for a read compares new arrivals until its deadline. A background run stops after three
+ * passes, and the next read compares the rest.
+ *
  * @param found receives the top of each gap
  */
 public record Gaps(AppliedView view, Marks marks, long since, Consumer<NamespacePath> found) {

@@ -38,6 +38,11 @@ import java.util.stream.Stream;
  *
  * <p>Every access to a mount comes here, so the state of directories comes from {@link
  * DirectoryFacts}.
+ *
+ * <p>A directory without subdirectories needs no ALL mark. A stored mark with the time 1 says that
+ * its run compared no known entry: it satisfies the load type ONCE, but is too old for every
+ * interval. An invalidation from format level 3 covers a whole subtree, and overrides the ALL marks
+ * of all mounts.
  */
 public final class Marks {
   /** The time of a stored mark whose run compared no known entry. No interval accepts it. */

@@ -26,6 +26,10 @@ import java.util.function.Consumer;
  * Checks a caller's permissions for keys, in one view. An entry that is not loaded is judged by the
  * owner and mode that a sync would give it, which for an excluded entry are its saved ones. Each
  * check throws PERMISSION_DENIED.
+ *
+ * <p>The namespace cannot tell where a forwarded page ends. So if a closed directory may be below
+ * the prefix, the gateway reports the page's last key in a second call, and the directories up to
+ * that key are checked.
  */
 public record KeyAccess(AppliedView view, PathResolver resolver, Caller caller) {
   static final int LIST = Permissions.READ | Permissions.EXECUTE;

@@ -33,6 +33,9 @@ import java.util.Optional;
  * Decides whether the rows of a directory equal the bucket's listing. They do if the directory is
  * fresh by the usual rules, and nothing has changed or outdated it since its {@link KeyMark}. Reads
  * one view.
+ *
+ * <p>Inodes lack a directory's marker, and the keys that the namespace cannot hold. Only a whole
+ * listing sees those, so only that writes a key mark.
  */
 public record KeyFreshness(
     AppliedView view, SyncOptions options, long nowMillis, Freshness freshness) {

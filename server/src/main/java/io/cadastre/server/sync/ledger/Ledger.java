@@ -37,6 +37,8 @@ import java.util.function.Predicate;
  * The record of one run: the deletes that it holds, the marks that it relies on, and whether its
  * store can be trusted. It is the only writer of marks, and writes them only for what the run has
  * compared and is still in place. Thread-safe.
+ *
+ * <p>The ALL mark has the time of the oldest mark that the run relied on.
  */
 public final class Ledger implements AutoCloseable {
   /** The heap of a mark that waits for the run's deletes. A mark without room is not written. */

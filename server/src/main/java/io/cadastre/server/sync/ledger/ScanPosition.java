@@ -26,6 +26,9 @@ import java.util.stream.Stream;
  * The keys of a flat load that a new leader would have to list: those not compared yet, and those
  * whose comparison left something that only this leader's memory holds. Guarded by its {@link
  * Scan}.
+ *
+ * <p>The position keeps the first leader's starting index and time for the final mark, so later
+ * invalidations still apply. It is discarded if the listed directory was renamed or replaced.
  */
 public final class ScanPosition {
   /** Beyond this, finished keys in the middle of an interval stay in it, and are listed again. */

@@ -36,6 +36,10 @@ import java.util.stream.Collectors;
  * take less than half as many requests. Then its small due subdirectories share ranges, and the
  * large ones are planned in turn. A large directory of a bucket is listed in ranges of names.
  * Thread-safe.
+ *
+ * <p>Unknown keys start as one range. When a subtree's mark has expired, the run also lists the
+ * directories that are past half of their interval, which a watcher would otherwise list one by
+ * one.
  */
 public final class Planner {
   /** An estimate reads this many directories, and assumes that the others are alike. */

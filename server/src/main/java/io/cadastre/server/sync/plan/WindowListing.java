@@ -18,6 +18,9 @@ import java.util.List;
  * Lists the {@link Window} of a large directory: from its start, until the pages have enough
  * entries. Such a listing leaves no mark, unless it happens to cover the whole directory. Used by
  * one thread at a time.
+ *
+ * <p>A difference that it finds is evidence against the directory's listing, as a lookup's would
+ * be.
  */
 public final class WindowListing {
   /** Below this many entries, a window does not prefetch a page that it may not need. */

@@ -38,6 +38,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Admits sync requests and runs them on the pools. Callers that want the same thing share a run.
  * Thread-safe; used on the leader.
+ *
+ * <p>Recursive runs have their own pool, so a long load never delays a reader. If a mount's
+ * settings change, its run starts again, because its marks would otherwise cover names that it has
+ * not compared. A dry run has already sent results, so it fails with BUSY instead.
  */
 public final class SyncQueue {
   private static final Logger LOG = LoggerFactory.getLogger(SyncQueue.class);

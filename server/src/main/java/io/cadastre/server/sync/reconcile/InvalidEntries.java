@@ -22,6 +22,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Compares invalid entries whose directories are otherwise fresh. Their lookups run concurrently,
  * and their decisions are journaled together. Only the requests and their checks run on other
  * threads. Used once, by one thread.
+ *
+ * <p>A failed lookup does not hold back the deletes of the other entries.
  */
 public final class InvalidEntries {
   /** How long responses wait for slower ones before they are written. */

@@ -24,6 +24,10 @@ import java.util.concurrent.TimeUnit;
 /**
  * Compares only the permissions of one directory with its store. A directory's modification time
  * changes with its entries, and updating that would lock the whole subtree again and again.
+ *
+ * <p>A caller's access depends on the path's ancestors, so the due ones are compared concurrently
+ * and without locks. An ordinary sync follows if they differ. Superusers and stores without owners
+ * need no comparison.
  */
 public record PermissionSync(SyncContext context, SyncTarget target) {
   /**

@@ -22,6 +22,9 @@ import java.util.stream.Collectors;
 /**
  * Compares pages with the namespace. The directories of a flat page are compared level by level,
  * because a new directory has an id only when its creation is applied. Used by one thread.
+ *
+ * <p>A page proves something only about its own interval of keys, so pages can be compared in any
+ * order.
  */
 public final class Reconciler {
   /** The id of a directory that the namespace lacks. A dry run still descends into it. */

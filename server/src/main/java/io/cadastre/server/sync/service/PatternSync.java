@@ -42,6 +42,8 @@ import java.util.function.Supplier;
  *
  * <p>A directory can arrive behind the walk. So if the subtree has changed in such a way, another
  * pass syncs the steps that have moved or are not loaded.
+ *
+ * <p>After four passes the read is answered anyway, so that a busy subtree cannot starve it.
  */
 final class PatternSync implements Awaited {
   /** In a subtree that keeps changing, the read accepts the arrivals during its last pass. */

@@ -24,6 +24,9 @@ import java.util.Optional;
  * reader. A listing shows what the store had at some time since it was opened. A range may take
  * hours, so it opens a new listing after each {@link Stretch}, and also after a split or a failure.
  * Read by one thread at a time.
+ *
+ * <p>A thread fetches a page itself if its prefetch has not started, so a store that hangs the
+ * prefetch pool cannot stop other syncs.
  */
 public final class Listing implements AutoCloseable {
   private final SyncContext context;

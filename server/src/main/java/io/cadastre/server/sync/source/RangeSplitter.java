@@ -12,6 +12,10 @@ import java.util.Set;
  * Decides when and where the ranges of one run are split. It sends no requests of its own: it
  * extrapolates a split point from the last page, and the first page of the new range shows whether
  * there are keys beyond that point. A split therefore costs at most one request. Thread-safe.
+ *
+ * <p>One table often holds most keys, and S3 cannot report the middle of a range. A split point is
+ * at most as far ahead as the distance already listed, because the middle of zero-padded numbers
+ * often lies beyond the last key.
  */
 public final class RangeSplitter {
   /** Pages that a range lists before it may be split. */

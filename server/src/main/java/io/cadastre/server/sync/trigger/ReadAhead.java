@@ -32,6 +32,8 @@ import java.util.concurrent.CompletableFuture;
  * Syncs the next due directories when callers list neighbors, as a query does with the partitions
  * of a table. It only writes marks earlier: whether a read is fresh is decided as always. So it
  * needs a positive sync interval. Thread-safe; used on the leader.
+ *
+ * <p>A walk in descending order gains nothing, and a store on this host is not read ahead.
  */
 public final class ReadAhead {
   private static final int MAX_WALKS = 256;

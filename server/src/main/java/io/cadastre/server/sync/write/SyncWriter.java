@@ -36,6 +36,9 @@ import java.util.function.Consumer;
  * change is in the entry's row, and {@link Overlaps} knows the undone changes and the newer
  * responses that found no difference. All other decisions go to the {@link SecondPass}. Used by one
  * thread at a time.
+ *
+ * <p>It cannot simply skip an entry that has changed meanwhile. That change may come from an older
+ * response of the store, and this run would then mark the outdated entry as compared.
  */
 public final class SyncWriter extends Decisions {
   /** Limit on the marks, and on the new directories, that may wait for the journal. */

@@ -27,6 +27,9 @@ import java.util.stream.Stream;
  * <p>An intent stores the result of {@link #planned}, and {@link #concluded} never adds those
  * records again. So an intent of an earlier release ends in the same way.
  *
+ * <p>If a rename leaves entries behind, the directory that holds them is at least as private as
+ * they were.
+ *
  * @param view taken under the change's locks
  * @param ids supplies new inode ids
  */

@@ -17,6 +17,9 @@ import java.util.List;
  * The evidence rule: what another program's change of one entry proves about the entries that
  * nobody has compared. A row that takes over the store's status no longer shows that change to a
  * later sync. So every writer of such a row journals these records together with it.
+ *
+ * <p>A directory's first listing outdates nothing, unless {@code _SUCCESS} was written during the
+ * run or the directory has entries from an earlier run.
  */
 public final class EvidenceRule {
   /** Hadoop's committers write this file after all other output of a job. */

@@ -33,6 +33,9 @@ import java.util.Set;
  *
  * <p>An invalidation has the index after the newest view. It overrides every comparison that has
  * begun, and none that begins once it is applied.
+ *
+ * <p>A directory that a sync creates at an invalid name inherits the invalidation. Invalidations
+ * take no locks, so only the applier can decide that.
  */
 public final class Invalidations {
   /** A name in a directory. */

@@ -21,6 +21,11 @@ import java.util.Set;
 /**
  * Reads and ends the leases of clients that change keys directly in a bucket. Such a lease holds
  * the {@link WriteLeases} of its paths, and its end has the effect of store events for them.
+ *
+ * <p>A lease for a delete also invalidates the directories above its keys, which may have vanished.
+ * Deleting a version can remove or restore a key, so the gateway takes both kinds of lease for it.
+ * The store's response to a write has no modification time and does not order two writers, so the
+ * keys stay invalid until their first read.
  */
 public final class KeyLeases {
   /** More changes than fit in this size are reported as one change of their common subtree. */

@@ -25,6 +25,9 @@ import java.util.OptionalLong;
  * Decides whose object arrives at a leased path. The cluster cannot tell which of several writers
  * has sent it. So an open upload counts as a file of its writer, with the requested mode. Another
  * user may begin an upload over it only with the right to read it, and then has the newer claim.
+ *
+ * <p>A file that a sync creates under the lease belongs to the newest writer, with at most its
+ * mode. Only a writer's own commit or abort, or a superuser's abort, ends its upload.
  */
 public final class LeaseWriters {
   private LeaseWriters() {}

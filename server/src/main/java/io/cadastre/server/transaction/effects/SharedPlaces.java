@@ -15,7 +15,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds the other mounts and the peer clusters that notify this cluster of changes in a store. */
+/**
+ * Finds the other mounts and the peer clusters that notify this cluster of changes in a store.
+ *
+ * <p>A report can arrive too late. If a peer changes {@code a/x}, and this cluster renames {@code
+ * a} first, the report invalidates only the vacated name. So a rename invalidates its directory if
+ * a peer or another writable mount shows a part of it. Store events need no such rule: a file
+ * system reports the rename itself, and a rename in a bucket compares its copies with the rows.
+ */
 public final class SharedPlaces {
   private SharedPlaces() {}
 

@@ -17,7 +17,15 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.platform.engine.TestExecutionResult;
 
-/** Each test of Hadoop that passes with the store's client also passes through Cadastre. */
+/**
+ * Each test of Hadoop that passes with the store's client also passes through Cadastre.
+ *
+ * <p>Only a documented difference excuses a test. With Hadoop 3.5.0 and as root, these many tests
+ * pass on a bare disk, a mounted disk, a bare {@code MemoryBucket} and a mounted one:
+ * FSMainOperationsBaseTest 48, 50, 48 and 50 of 50; FileContextMainOperationsBaseTest 73, 69, 69
+ * and 68 of 73; FileSystemContractBaseTest 31, 40, 36 and 40 of 43; the root 0 (skipped), 7, 8 and
+ * 7 of 9; bulk deletes 16, 16, 17 and 16 of 19; ETags 0, 0, 3 and 0 of 4; copyFromLocal all 15.
+ */
 @Slow("runs about 900 tests")
 class HadoopSuitesTest {
   private static final List<String> APPEND =

@@ -26,7 +26,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs python/tests against one master with a local mount and two buckets. */
+/**
+ * Runs python/tests against one master with a local mount and two buckets.
+ *
+ * <p>It repeats the tests of writes with the interpreters in CADASTRE_TEST_PYTHON_OLDEST and
+ * CADASTRE_TEST_PYTHON_NEWEST, which need fsspec and pytest. The property {@code
+ * cadastre.python.engines=true} adds long races, and the tests that need pandas and PyArrow.
+ */
 @Timeout(value = 45, unit = TimeUnit.MINUTES)
 class PythonTest {
   @TempDir static Path directory;

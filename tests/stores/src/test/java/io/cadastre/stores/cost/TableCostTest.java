@@ -39,6 +39,10 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>To count round trips, the bucket holds all requests until no thread of the process runs, and
  * then answers them together.
+ *
+ * <p>For 2,000 partitions of 50 files, which fill 100 pages, a recursive listing may take 130
+ * requests and 6 round trips, or 5 requests if one partition is due. Listing each partition on 64
+ * threads may take 200 requests, and an idle watch 130 for each interval.
  */
 @Timeout(1800)
 class TableCostTest {

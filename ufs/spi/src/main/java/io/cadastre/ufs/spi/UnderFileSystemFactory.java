@@ -8,6 +8,17 @@ import java.util.Set;
 /**
  * Opens stores of some schemes. Found by {@link java.util.ServiceLoader}: it has a public
  * constructor without arguments, keeps no state, and is thread-safe.
+ *
+ * <p>To add a store, implement {@code UnderFileSystem}, register the factory in META-INF/services,
+ * and pass {@code AbstractUnderFileSystemTest}. Report that nothing was changed only if the store's
+ * documentation guarantees it. An object store implements {@code ObjectStore}, extends {@code
+ * ObjectUnderFileSystem}, and overrides {@code kind}. A store that deletes or renames entry by
+ * entry needs {@code step}, or such a change must end within one deadline.
+ *
+ * <p>Override {@code replace}, {@code impersonating}, {@code supportsImpersonation}, {@code check}
+ * and {@code traits} where the defaults do not fit. A secret needs {@code secretOptions}, and
+ * {@code secrets=} in store.properties. To hold backups, implement {@code openFiles} with {@code
+ * FilesOfStore}, and pass {@code AbstractUfsFilesTest}.
  */
 public interface UnderFileSystemFactory {
 

@@ -5,7 +5,15 @@ import io.cadastre.server.api.http.request.Route;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** All routes of the API. The reference page and the OpenAPI document are generated from them. */
+/**
+ * All routes of the API. The reference page and the OpenAPI document are generated from them.
+ *
+ * <p>Add a route, with a {@code Schema} and an example, to one of the listed classes, and a request
+ * to {@code HttpExamples}. {@code HttpReferenceTest} regenerates the reference. Declare a change's
+ * request fields in {@code Inputs}, an entry's fields in {@code EntryField}, and those that a
+ * command also prints in a {@code JsonMapping}. A route must not block its event loop, so it uses
+ * {@code ApiCalls} or {@code ApiExchange.onBlockingThread}.
+ */
 public final class Routes {
   private Routes() {}
 

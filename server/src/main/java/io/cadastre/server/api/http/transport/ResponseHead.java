@@ -7,7 +7,11 @@ import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
 
-/** The status line and the headers of one response. Used by one thread at a time. */
+/**
+ * The status line and the headers of one response. Used by one thread at a time.
+ *
+ * <p>Cadastre writes the headers itself, so that a small response is one buffer and one write.
+ */
 final class ResponseHead {
   private record Second(long number, String text) {}
 

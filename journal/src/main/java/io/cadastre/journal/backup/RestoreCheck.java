@@ -21,6 +21,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * <p>A pass has a bounded cost. It lists the log after the backup and some directories of chunks,
  * and reads the files that it has not yet read with their present size and time, the latest first.
  * It deletes a damaged chunk, because the next backup would reuse it. For one thread.
+ *
+ * <p>With the archive, the passes cost an idle cluster with a small namespace about 54 requests a
+ * minute in a bucket, of which 28 are LIST and 6 are PUT.
  */
 public final class RestoreCheck {
   private static final int MAX_READ_FILES = 256;

@@ -9,6 +9,9 @@ import java.util.concurrent.ThreadLocalRandom;
  * of stats does not hide a few renames.
  *
  * <p>Any thread may call {@link #weight}. The owner guards the other methods with its lock.
+ *
+ * <p>At 2,000 samples a second, the standard error is about 2 % for a row with a tenth of the
+ * operation's calls, and 7 % for a row with a hundredth.
  */
 final class Sampler {
   private final int samplesPerSlice;

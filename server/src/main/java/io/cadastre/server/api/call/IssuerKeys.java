@@ -36,6 +36,9 @@ import org.slf4j.LoggerFactory;
  * thread.) A dedicated thread fetches the keys at the start, every few minutes, and soon after a
  * token has named an unknown key. While the issuer is unreachable, the cached keys stay valid for a
  * day. Thread-safe.
+ *
+ * <p>Unknown keys cause at most one fetch in 2 seconds, and a key that the issuer lacks is not
+ * requested again for 30 seconds.
  */
 final class IssuerKeys implements JWKSource<SecurityContext>, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(IssuerKeys.class);

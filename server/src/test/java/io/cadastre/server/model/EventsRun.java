@@ -190,7 +190,7 @@ final class EventsRun implements Run {
     }
   }
 
-  /** The changes of {@code docs/stores/changes.md} other than writes and deletes. */
+  /** The changes of {@code docs/stores/events.md} other than writes and deletes. */
   private void changeOtherwise() {
     String key = partition() + "/f" + written++;
     String old = partition() + "/first";

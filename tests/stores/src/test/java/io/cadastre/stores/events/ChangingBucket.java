@@ -47,7 +47,7 @@ final class ChangingBucket implements ChangingCloud {
     store = new MemoryStoreFixture(directory.resolve("store"), server);
     lake = new GatewayFixture(directory, store, store.options(), master);
     subscribed =
-        Files.readAllLines(Checkout.ROOT.resolve("docs/stores/s3.md")).stream()
+        Files.readAllLines(Checkout.ROOT.resolve("docs/stores/events.md")).stream()
             .filter(line -> line.contains("\"Events\":"))
             .flatMap(line ->
                 Pattern.compile("s3:([\\w:]+)").matcher(line).results().map(type -> type.group(1)))

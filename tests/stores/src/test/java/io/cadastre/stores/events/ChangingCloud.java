@@ -10,7 +10,7 @@ import org.awaitility.Awaitility;
 
 /**
  * A model of a cloud store, mounted at {@code /m}, in which another program makes the changes of
- * {@code docs/stores/changes.md}. Paths are relative to the mount.
+ * {@code docs/stores/events.md}. Paths are relative to the mount.
  */
 interface ChangingCloud extends AutoCloseable {
   String SECRET = "a-secret-of-the-webhook";

@@ -34,7 +34,7 @@ import software.amazon.awssdk.services.s3.model.TopicConfiguration;
 class PrintedWebhookTest {
   static final String CLIENT = "cadastre.webhook.client";
 
-  private static final Path MANUAL = Path.of("../../docs/stores/s3-webhook.md");
+  private static final Path MANUAL = Path.of("../../docs/stores/events.md");
   private static final String FIRST = "first-secret-0123456789";
   private static final String SECOND = "second-secret-0123456789";
   private static final String OLD_NAME = "cadastre3";

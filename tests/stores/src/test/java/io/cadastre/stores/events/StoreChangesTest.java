@@ -47,7 +47,7 @@ class StoreChangesTest {
   private TestMaster master;
 
   private static List<Row> rows(String store) throws IOException {
-    return Files.readAllLines(Checkout.ROOT.resolve("docs/stores/changes.md")).stream()
+    return Files.readAllLines(Checkout.ROOT.resolve("docs/stores/events.md")).stream()
         .dropWhile(line -> !line.equals("## " + store))
         .dropWhile(line -> !line.startsWith("|--"))
         .skip(1)

@@ -20,6 +20,9 @@ import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
  *
  * <p>Parts are faster, and one that arrives late is invisible. But an upload inherits nothing, so
  * CopyObject is the fallback wherever parts are impossible or could lose an attribute. Thread-safe.
+ *
+ * <p>Garage refuses UploadPartCopy for a small object. Swift turns {@code _} into {@code -} in the
+ * metadata names of a multipart upload. Both get CopyObject.
  */
 public final class CopyMethod {
   private static final Logger LOG = LoggerFactory.getLogger(CopyMethod.class);

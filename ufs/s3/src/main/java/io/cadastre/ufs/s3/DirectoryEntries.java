@@ -22,6 +22,9 @@ import java.util.function.BooleanSupplier;
  *
  * <p>Ozone lists its {@linkplain ObjectStatus#isRealDirectory directories}, and ignores the last
  * slash of a key: HEAD and DELETE of {@code a/} reach the file {@code a}. Thread-safe.
+ *
+ * <p>SeaweedFS cannot copy a marker, and its markers keep no stamp. A rename creates new ones
+ * there.
  */
 final class DirectoryEntries {
   private static final String OZONE_SNAPSHOTS = ".snapshot/";

@@ -18,6 +18,10 @@ import java.util.Optional;
  * removes only the copied version.
  *
  * <p>{@link TreeMover} renames directories. Thread-safe.
+ *
+ * <p>SeaweedFS refuses some correct ETags as the condition on a source, and Swift those of
+ * multipart objects. On Swift, the copy of such an object has one ETag in listings and another in
+ * HEAD.
  */
 final class ObjectMover {
   private final S3Bucket bucket;

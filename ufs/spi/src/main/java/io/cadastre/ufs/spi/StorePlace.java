@@ -7,6 +7,10 @@ import java.util.Map;
  * A location in a store, under a name that does not depend on the mount, host or cluster. Two
  * mounts that reach the same data have the same place.
  *
+ * <p>Outside AWS, a bucket's realm is {@code s3:HOST:PORT:BUCKET}. A container's is {@code
+ * azure:BLOB_HOST:CONTAINER}, that of NFS over loopback is {@code nfs:127.0.0.1(MOUNT_POINT)}, and
+ * that of any other directory is {@code host:ID}.
+ *
  * @param realm identifies the store, such as {@code s3:aws:bucket}, {@code nfs:filer}, {@code
  *     disk:UUID} or {@code hdfs:service}
  * @param path the path in the store, without a slash at either end; empty for its top

@@ -13,6 +13,9 @@ import io.cadastre.ufs.objects.ObjectStatus;
  *   <li>A copy may be deleted if this rename has made it, and the source still has that version.
  * </ul>
  *
+ * <p>For the first 250,000 originals, the journal has what this check needs. For later ones, and
+ * for a copy with a new ETag, a HEAD reads the stamp.
+ *
  * @param isMade whether the rename has copied this version, even if the result is damaged
  * @param replacesOriginal whether the original may be deleted
  */

@@ -14,6 +14,8 @@ import java.util.Optional;
  *
  * <p>A due directory needs a stream too. Its size is unknown before the sync, and if it were too
  * large, the stream would list the store a second time.
+ *
+ * <p>The master declines a large or due directory with an empty page, and writes no audit line.
  */
 final class ShortListings {
   private ShortListings() {}

@@ -20,6 +20,9 @@ import java.util.function.LongSupplier;
  * <p>Thread-safe. A value that is recorded just while the minute turns may be counted in the older
  * minute or, if its thread was held up for a whole minute, be missing from the quantiles; the sum
  * never misses one.
+ *
+ * <p>Dropwizard's other reservoirs either store every value of their window, or keep old values
+ * while a timer is idle.
  */
 final class RecentReservoir implements Reservoir {
   private static final long WINDOW_NANOS = 60_000_000_000L;

@@ -8,6 +8,9 @@ import java.util.function.LongSupplier;
  * Keeps an unfit member from standing for election while a fitter one may win. The deferral ends
  * after a few election timeouts, because the unfit member may have entries that the others lack,
  * and then only it can win. Thread-safe.
+ *
+ * <p>Ratis' priorities are not used, because Ratis starts such a transfer without suspending the
+ * lease.
  */
 final class ElectionDeferral {
   private static final int MAX_TIMEOUTS = 4;

@@ -22,6 +22,8 @@ import java.util.Optional;
  * <p>Records address an inode by its parent's id and its name. So the path is resolved in a backup,
  * and a {@link HistoryStretch} follows those few edges through the log. After a gap in the log, the
  * next backup starts another stretch. Used by one thread, once.
+ *
+ * <p>A replay of the whole log would cost a full restore.
  */
 public final class PathHistory {
   /** The detail of a delete that removed a directory without entries. */

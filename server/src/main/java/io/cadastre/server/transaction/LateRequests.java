@@ -34,6 +34,9 @@ import java.util.function.LongSupplier;
  * resend it. Some changes are not repeated, and keep their locks instead. A file under both names
  * of a rename may be about to lose its copy to the old leader's undo. The writer of an incomplete
  * file may still create the path that a late rename or delete would hit.
+ *
+ * <p>The old leader may also remove a new directory that it cannot give to its owner. A change in
+ * steps continues immediately, but waits before it stops or undoes anything.
  */
 public final class LateRequests {
   private static final String GUARD_MILLIS = "retryAfterMillis";

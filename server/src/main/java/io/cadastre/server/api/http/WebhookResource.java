@@ -28,8 +28,6 @@ import java.util.Map;
  * <p>Before Event Grid delivers events, it validates the URL: with an event whose code the response
  * must repeat or, for CloudEvents, with OPTIONS. Both succeed only with the secret. A master never
  * calls the URLs that these requests offer as an alternative.
- *
- * <p>A master never calls the validation URL that Event Grid sends.
  */
 record WebhookResource(ApiCalls calls) {
   static final String PREFIX = "/events/";

@@ -22,6 +22,8 @@ import java.util.Optional;
  * the cache, even while the request to the store is in flight.
  *
  * <p>Thread-safe; belongs to one leadership. An evicted entry costs one request to a store.
+ *
+ * <p>Mutations, the load type ALWAYS and the interval 0 bypass the cache.
  */
 public final class AbsentPathCache {
   private record Key(long directoryId, String name) {

@@ -26,6 +26,9 @@ import java.util.Set;
  * Deleting a version can remove or restore a key, so the gateway takes both kinds of lease for it.
  * The store's response to a write has no modification time and does not order two writers, so the
  * keys stay invalid until their first read.
+ *
+ * <p>A placeholder name in the deepest valid directory represents a marker, or a key that the
+ * namespace cannot hold.
  */
 public final class KeyLeases {
   /** More changes than fit in this size are reported as one change of their common subtree. */

@@ -27,7 +27,8 @@ import java.util.OptionalLong;
  * user may begin an upload over it only with the right to read it, and then has the newer claim.
  *
  * <p>A file that a sync creates under the lease belongs to the newest writer, with at most its
- * mode. Only a writer's own commit or abort, or a superuser's abort, ends its upload.
+ * mode, unless a rename or a mount has since brought another directory to that path. Only a
+ * writer's own commit or abort, or a superuser's abort, ends its upload.
  */
 public final class LeaseWriters {
   private LeaseWriters() {}

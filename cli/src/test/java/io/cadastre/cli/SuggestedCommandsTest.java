@@ -27,10 +27,9 @@ class SuggestedCommandsTest {
       Pattern.compile(
           "[A-Z]+\\.md|(docs|examples|python/cadastre_fsspec|dist/src|.*/src/main)/.*\\.(md|java|py|js|html|ya?ml|txt|service)");
 
-  /** Tools for tests, build output, the notes on earlier releases, and the generated synopses. */
+  /** Tools for tests, build output, and the generated synopses. */
   private static final Pattern EXEMPT =
-      Pattern.compile(
-          "(bench|tests[^/]*)/.*|.*/target/.*|docs/operating/upgrade-notes.*|docs/reference/cli.md");
+      Pattern.compile("(bench|tests[^/]*)/.*|.*/target/.*|docs/reference/cli.md");
 
   private static final Pattern QUOTED = Pattern.compile("`(?:\\S*bin/|scripts/)?cadastre ([^`]+)`");
   private static final Pattern BLOCK_LINE =

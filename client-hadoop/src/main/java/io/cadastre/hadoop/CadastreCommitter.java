@@ -23,6 +23,8 @@ import org.apache.hadoop.mapreduce.lib.output.FileOutputFormat;
  *
  * <p>It extends that committer because Spark allows dynamic partition overwrite, and passes a work
  * directory to its tasks, only for a {@link FileOutputCommitter}.
+ *
+ * <p>If an attempt that the engine has given up commits after its successor, that commit fails.
  */
 public final class CadastreCommitter extends FileOutputCommitter {
   private static final String APPLICATION_ATTEMPT = "mapreduce.job.application.attempt.id";

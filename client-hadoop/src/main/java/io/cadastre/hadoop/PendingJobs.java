@@ -23,6 +23,8 @@ import org.apache.hadoop.util.ToolRunner;
 /**
  * The command that lists the unfinished jobs of the {@link CadastreCommitter}, and aborts the
  * uploads of those whose driver has died. It needs an engine's settings and credentials.
+ *
+ * <p>It refuses a job that has used another {@code fs.s3a.endpoint}, and deletes no file.
  */
 public final class PendingJobs extends Configured implements Tool {
   private static final int FAILED = 1;

@@ -39,6 +39,10 @@ import java.util.function.Consumer;
  *
  * <p>{@link #withTimeout} and similar methods return views that share this client's connections.
  * Only the client that {@link MetadataClientBuilder#build} returned closes them.
+ *
+ * <p>After OUTCOME_UNKNOWN, a change can still take effect while its path is locked, or while its
+ * request is delayed in the network. The leader refuses such a request from about a second after
+ * this client's next change.
  */
 public final class MetadataClient implements AutoCloseable {
   private final CallEngine engine;

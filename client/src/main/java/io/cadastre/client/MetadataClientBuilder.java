@@ -94,7 +94,7 @@ public final class MetadataClientBuilder {
    * ignores the options that it does not know. By default, calls fail with UNSUPPORTED if the
    * leader is older than this client.
    *
-   * @param version such as {@code 0.5.0}
+   * @param version such as {@code 1.2.3}
    */
   public MetadataClientBuilder oldestRelease(String version) {
     Checks.require(

@@ -29,7 +29,7 @@ public final class WebhookText {
         mc admin service restart --json ALIAS && sleep 5
         mc ready ALIAS
         mc event add ALIAS/%3$s arn:minio:sqs::%2$s:webhook --ignore-existing --event put,delete%4$s
-        # Removes the target that release 0.3.0 printed, if it has the same URL:
+        # Removes the target that an earlier release printed, if it has the same URL:
         mc admin config get ALIAS notify_webhook:%6$s 2>&1 | if grep -qF "endpoint=%1$s "; then mc event remove ALIAS/%3$s arn:minio:sqs::%6$s:webhook --event put,delete%4$s && mc admin config reset ALIAS notify_webhook:%6$s && mc admin service restart --json ALIAS && sleep 5; fi
         mc ready ALIAS
       For Ceph, where RGW is the gateway's URL (test it first: version 16.2.15 then aborts on DeleteObjects).
@@ -41,7 +41,7 @@ public final class WebhookText {
             "{\\"TopicConfigurations\\":[{\\"Id\\":\\"%2$s\\",\\"TopicArn\\":\\"$topic\\",\\"Events\\":[\\"s3:ObjectCreated:*\\",\\"s3:ObjectRemoved:*\\"$more]}]}" &&
             echo "Subscribed to creations and removals$more" && break
         done
-        # If release 0.3.0 set up this webhook, remove its topic %6$s as the manual says under "Remove a webhook".
+        # If this webhook also has the old topic %6$s, remove that as the manual says under "Remove a webhook".
       Then run: cadastre fs check-mount %5$s\
       """;
 

@@ -22,10 +22,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the mounts that release 0.6.0 syncs differently from 0.5.0.
+ * Finds the mounts that this release syncs differently from the previous one.
  *
- * <p>The masters still run 0.5.0 and cannot be asked, so this predicts the decision of their {@code
- * MountFreshness} from the mount table and the policies. A test compares the two.
+ * <p>The masters still run that one and cannot be asked, so this predicts the decision of their
+ * {@code MountFreshness} from the mount table and the policies. A test compares the two.
  */
 public final class UpgradedMounts {
   private final MetadataClient client;

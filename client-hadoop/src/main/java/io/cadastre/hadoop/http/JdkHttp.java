@@ -20,6 +20,8 @@ import javax.net.ssl.SSLSocketFactory;
 /**
  * Sends requests with HttpURLConnection, which applies the JVM's proxies, Authenticator, cookies
  * and TLS settings. It runs on the caller's thread, where the caller's Kerberos credentials are.
+ *
+ * <p>A request with a token passes through an HTTP proxy only inside TLS.
  */
 final class JdkHttp {
   private final Address master;

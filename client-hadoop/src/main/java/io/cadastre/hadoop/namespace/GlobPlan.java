@@ -6,7 +6,12 @@ import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import org.apache.hadoop.fs.GlobFilter;
 
-/** One of Hadoop's patterns as a listing of the cluster. Immutable. */
+/**
+ * One of Hadoop's patterns as a listing of the cluster. Immutable.
+ *
+ * <p>Each alternative with a slash takes its own listing. {@code FileContext}, and a set with an
+ * escaped bracket, list each directory instead.
+ */
 final class GlobPlan {
   /** The cluster's limit. */
   private static final int MAX_PATTERN_CHARS = 4_096;

@@ -28,6 +28,9 @@ import org.apache.hadoop.hdfs.protocol.HdfsFileStatus;
  * Writes a new file in HDFS or on a disk. Its incomplete entry keeps readers away until it is
  * closed. If another writer replaces it meanwhile, the store unlinks it, and the cluster refuses to
  * complete it.
+ *
+ * <p>A failed writer deletes its file only if the store still has the same inode there. If that is
+ * unknown, the file stays incomplete.
  */
 final class FileWrite implements Write {
   private final Announced file;

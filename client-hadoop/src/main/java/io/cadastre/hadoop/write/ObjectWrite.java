@@ -22,6 +22,9 @@ import org.apache.hadoop.fs.Path;
  * Uploads an object to its final key. The store publishes it whole when the stream is closed, so
  * the old object stays until then, and the last writer wins. After that the write has happened: the
  * cluster only records what the store has, and no refusal is reported as if nothing had changed.
+ *
+ * <p>A conditional upload has the user metadata {@code cadastre-write}, by which the client
+ * recognizes its own object if s3a repeats the request.
  */
 final class ObjectWrite implements Write {
   /** Sends If-None-Match. An option and a path capability of s3a since Hadoop 3.4.2. */

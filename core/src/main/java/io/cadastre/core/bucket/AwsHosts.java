@@ -45,8 +45,8 @@ public final class AwsHosts {
   }
 
   /**
-   * Whether this is another service that releases up to 0.3.0 named {@link #S3}. Such a name stays
-   * in a mount until the leader has migrated it, and in backups for good.
+   * Whether this is another service that earlier releases named {@link #S3}. Such a name stays in a
+   * mount until the leader has migrated it, and in backups for good.
    */
   public static boolean wasMistakenForS3(URI endpoint) {
     return AMAZON_HOST.matcher(endpoint.getHost()).matches() && !isS3(endpoint);

@@ -45,7 +45,7 @@ final class Releases {
       assertThat(breaks)
           .withFailMessage(
               "This breaks the %s API of release %s. See"
-                  + " docs/reference/compatibility.md.%n  %s",
+                  + " this package's package-info.java.%n  %s",
               api, release.getKey(), String.join("\n  ", breaks))
           .isEmpty();
     }

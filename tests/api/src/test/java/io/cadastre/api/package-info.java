@@ -7,5 +7,10 @@
  * class path as lines of text. The lines of the last release are stored in {@code
  * src/test/resources/released}. Open {@link io.cadastre.api.Description} first: it has the one rule
  * by which they are compared. Nobody imports this package.
+ *
+ * <p>If a test reports a break, keep the documented form working. Break it only where users gain:
+ * then add the upgrade step to the changelog, and delete the line from the stored description. Add
+ * no code that only keeps old programs running. The header of {@code scripts/release} says how to
+ * store the descriptions of a new release.
  */
 package io.cadastre.api;

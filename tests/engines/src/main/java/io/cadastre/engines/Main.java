@@ -72,7 +72,7 @@ public final class Main {
 
   private static PrestoServer presto(Cluster cluster) throws IOException {
     Manual manual =
-        new Manual(cluster.checkout().resolve("docs/clients/presto.md"), cluster.masters());
+        new Manual(cluster.checkout().resolve("docs/clients/trino.md"), cluster.masters());
     return new PrestoServer(
         path("presto.home"), path("client.jar"), hive(cluster), manual, port(4));
   }

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
- * Presto in one process, with the catalog of {@code docs/clients/presto.md} on the second gateway,
+ * Presto in one process, with the catalog of {@code docs/clients/trino.md} on the second gateway,
  * and a catalog that has the Hadoop jar.
  */
 final class PrestoServer implements AutoCloseable {
@@ -76,7 +76,7 @@ final class PrestoServer implements AutoCloseable {
       S3Endpoint s3 = S3Endpoint.secondGateway();
       Files.writeString(
           directory.resolve("gateway.properties"),
-          manual.block("The catalog", "properties")
+          manual.block("Presto", "properties")
               + common
               + "hive.s3.endpoint=%s\nhive.s3.aws-access-key=%s\nhive.s3.aws-secret-key=%s\n"
                   .formatted(s3.url(), s3.accessKey(), s3.secret()));

@@ -67,7 +67,7 @@ final class WasteRule {
               + " without readers; `cadastre fs sync-status` shows the schedules";
       case OPEN ->
           "The main cause is the Python client's check of each object that it copies or opens. Upgrade"
-              + " clients of release 0.3, and do not set length_check=False";
+              + " old clients, and do not set length_check=False";
       case CHANGE ->
           "The main cause is the verification of changes. In Python, write and delete many files with"
               + " one call of `pipe`, `put` or `rm`";

@@ -106,8 +106,7 @@ public final class StoreRows {
 
   /**
    * Whether the row matches the store in all attributes that the store can hold. A row without an
-   * owner, which data of version 0.1.0 may have, never matches, so an update gives it the mount
-   * point's owner.
+   * owner, which old data may have, never matches, so an update gives it the mount point's owner.
    */
   public static boolean isSame(UfsStatus status, byte[] row, InodeBody body, Holds holds) {
     return body.getKind() == kind(status)

@@ -33,6 +33,12 @@ import org.slf4j.LoggerFactory;
  * Starts the syncs that let pages of keys be served. A page waits briefly for small directories.
  * Anything larger is compared in the background, as {@link PaidLoads} allows. Thread-safe; used on
  * the leader.
+ *
+ * <p>A directory or subtree is small if it has fewer than 2,000 known entries. A page waits for one
+ * small directory, for a small subtree if it has no delimiter, or for up to 8 small directories
+ * with at most 500 known files below them. A background sync takes the common subtree of the due
+ * directories. It starts after one forwarded page for each 1,000 known keys, or two if they were
+ * never loaded completely, so a large directory is not listed after every write.
  */
 public final class KeySyncs {
   private static final Logger LOG = LoggerFactory.getLogger(KeySyncs.class);

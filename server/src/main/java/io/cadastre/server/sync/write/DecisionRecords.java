@@ -318,7 +318,7 @@ final class DecisionRecords {
     }
   }
 
-  /** Gives a mount point without an owner, which data of version 0.1.0 may have, its parent's. */
+  /** Gives a mount point without an owner, which old data may have, its parent's. */
   private InodeBody ownedAsAbove(Resolution found) {
     InodeAccess above = found.parent().access();
     return found.body().toBuilder()

@@ -29,6 +29,9 @@ import java.util.Set;
  *
  * <p>A placeholder name in the deepest valid directory represents a marker, or a key that the
  * namespace cannot hold.
+ *
+ * <p>The background sync compares the invalid keys only after an expiry or a failover, or on a
+ * mount with store events.
  */
 public final class KeyLeases {
   /** More changes than fit in this size are reported as one change of their common subtree. */

@@ -129,7 +129,7 @@ class FormatRaiserTest {
 
   @Test
   void eachLevelNamesTheReleaseThatTheManualDoes() throws IOException {
-    String page = Files.readString(Path.of("../docs/reference/compatibility.md"));
+    String page = Files.readString(Path.of("../CHANGELOG.md"));
     for (int level : List.of(6, 10, 12, OLD, FormatVersion.LEVEL)) {
       assertThat(page)
           .containsPattern(

@@ -63,9 +63,8 @@ final class BucketIdentity {
   }
 
   /**
-   * The identity of a mount that an earlier release took for AWS. Version 0.1.0 did that if only
-   * the master's host named the endpoint, and versions up to 0.3.0 for every host below
-   * amazonaws.com.
+   * The identity of a mount that an earlier release took for AWS. That happened if only the
+   * master's host named the endpoint, and for every host below amazonaws.com.
    */
   Optional<String> corrected(String mounted) {
     S3Options options = bucket.options();

@@ -48,8 +48,8 @@ public record StepPosition(
   private static final String NO_ID = "0".repeat(RequestStamp.RENAME_ID_CHARS);
 
   /**
-   * The field `PARTS:PART_BYTES:ETAG`. Release 0.2.0 has only the ETag there, and other part sizes.
-   * Each release finds that the other's upload does not fit the source, and starts it again.
+   * The field `PARTS:PART_BYTES:ETAG`. An earlier release has only the ETag there, and other part
+   * sizes. Each release finds that the other's upload does not fit the source, and starts it again.
    */
   private static final Pattern LAYOUT = Pattern.compile("([0-9]+):([0-9]+):(.*)", Pattern.DOTALL);
 

@@ -27,7 +27,7 @@ public final class SecretOptions {
   private static final List<String> WORDS =
       List.of("secret", "password", "passwd", "token", "credential", "access.key", "accesskey");
 
-  /** Version 0.3.0 may have stored such an option literally, and its mount must still open. */
+  /** An earlier release may have stored such an option literally. Its mount must still open. */
   private static final Pattern MORE_WORDS =
       Pattern.compile(
           "(account|shared|storage)[._-]?key|connection[._-]?string|(^|[._-])sas($|[._-])");

@@ -31,8 +31,8 @@ import java.util.regex.Pattern;
  */
 public final class Arguments {
   /**
-   * Every route takes this field. It is not a header, because masters up to 0.5.0 refuse only an
-   * unknown field.
+   * Every route takes this field. It is not a header, because older masters refuse only an unknown
+   * field.
    */
   private static final String CLIENT_VERSION = "clientVersion";
 

@@ -31,8 +31,8 @@ enum MachineDefault {
       ""),
   UFS_THREADS(
       "cores and memory",
-      "8 x usable cores, from 32 to 512",
-      machine -> clamp(8 * usableCores(machine), 32, 512),
+      "8 x usable cores, from 256 to 512",
+      machine -> clamp(8 * usableCores(machine), 256, 512),
       ""),
   // Enough for the 128 pages that one read requests together. A thread exists only while it is
   // needed.

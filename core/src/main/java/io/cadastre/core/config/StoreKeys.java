@@ -13,7 +13,7 @@ public interface StoreKeys {
           .machineDefault(MachineDefault.UFS_THREADS)
           .doc(
               "The number of threads for calls that wait for a store. One mount may use a quarter"
-                  + " of them.");
+                  + " of them, and uses fewer if its store responds within a few milliseconds.");
 
   ConfigKey<Duration> UFS_DEADLINE =
       key("cadastre.master.ufs.deadline", DurationType.between("10ms", "1h"))

@@ -56,7 +56,7 @@ record UfsParts(
             (mount, cause) -> counts.of(mount).sent(cause));
     return new UfsParts(
         mounted,
-        new StoreExecutor(executors.stores, threadsPerMount, QUEUE),
+        new StoreExecutor(executors.stores, threadsPerMount, QUEUE, System::nanoTime),
         new StoreChangePlanner(mounted, new BareChanges(counts, mounted::pageEntries)),
         new IntentJournal(executors.timer, failpoints),
         deadline,

@@ -113,7 +113,7 @@ final class LoneLeader implements AutoCloseable {
             resolver,
             new ReadGate(timer),
             stores,
-            new StoreExecutor(timer, 1, 1),
+            new StoreExecutor(timer, 1, 1, System::nanoTime),
             Duration.ofMinutes(10).toNanos(),
             Failpoints.NONE);
   }

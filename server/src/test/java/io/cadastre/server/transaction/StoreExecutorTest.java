@@ -10,6 +10,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongUnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** Tasks run when the test says so, in the order in which the pool got them. */
@@ -18,7 +21,7 @@ class StoreExecutorTest {
 
   private final ArrayDeque<Runnable> pool = new ArrayDeque<>();
   private final List<String> ran = new ArrayList<>();
-  private final StoreExecutor stores = new StoreExecutor(this::offer, 2, 1);
+  private final StoreExecutor stores = new StoreExecutor(this::offer, 2, 1, () -> 0);
   private boolean full;
 
   private void offer(Runnable task) {
@@ -49,7 +52,7 @@ class StoreExecutorTest {
 
   @Test
   void oneUsersBacklogNeitherFillsAMountsQueueNorDelaysAnotherUser() {
-    StoreExecutor shared = new StoreExecutor(this::offer, 1, 90);
+    StoreExecutor shared = new StoreExecutor(this::offer, 1, 90, () -> 0);
     User bob = new User("bob", false);
     for (int i = 0; i < 81; i++) {
       shared.execute(1, ALICE, () -> ran.add("a"));
@@ -61,6 +64,29 @@ class StoreExecutorTest {
     pool.poll().run();
 
     assertThat(ran).hasSize(82).startsWith("a", "a", "b", "a");
+  }
+
+  @Test
+  void theTasksThatRunTogetherFollowTheStoresLatency() {
+    AtomicLong clock = new AtomicLong();
+    StoreExecutor wide = new StoreExecutor(this::offer, 4_096, 10_000, clock::get);
+    LongUnaryOperator concurrent =
+        nanos -> {
+          for (int i = 0; i < 5_000; i++) {
+            wide.execute(1, ALICE, () -> clock.addAndGet(nanos));
+          }
+          int started = pool.size();
+          while (!pool.isEmpty()) {
+            pool.poll().run();
+          }
+          return started;
+        };
+    long slow = TimeUnit.SECONDS.toNanos(1);
+
+    assertThat(concurrent.applyAsLong(1_000)).isEqualTo(4_096);
+    assertThat(concurrent.applyAsLong(slow))
+        .isEqualTo(Math.max(8, 2 * Runtime.getRuntime().availableProcessors()));
+    assertThat(concurrent.applyAsLong(slow)).isEqualTo(4_096);
   }
 
   @Test

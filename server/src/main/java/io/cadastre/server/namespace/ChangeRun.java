@@ -59,6 +59,9 @@ final class ChangeRun {
   /** Where the store has differed. A second refusal there is final. */
   private final Set<List<NamespacePath>> recorded = new HashSet<>();
 
+  /** An object that this run has found in its bucket, such as the source of a rename; or null. */
+  private NamespacePath provenObject;
+
   ChangeRun(
       Leadership leadership,
       CallContext call,
@@ -130,9 +133,13 @@ final class ChangeRun {
 
   private CompletableFuture<String> syncFirst(NamespacePath path) {
     Integer existing = postponed.get(path);
-    return existing == null
-        ? syncs().beforeChange(path, request.getChangeSync())
-        : syncs().beforeNewEntry(path.ancestor(existing), request.getChangeSync());
+    if (existing == null) {
+      return syncs().beforeChange(path, request.getChangeSync(), () -> provenObject = path);
+    }
+    NamespacePath directory = path.ancestor(existing);
+    return provenObject != null && directory.isPrefixOf(provenObject.parent())
+        ? NOTHING
+        : syncs().beforeNewEntry(directory, request.getChangeSync());
   }
 
   /** Due directories are compared before they authorize a change, even one that needs no store. */

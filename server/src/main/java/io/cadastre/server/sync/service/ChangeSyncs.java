@@ -5,6 +5,7 @@ import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.state.admission.User;
+import io.cadastre.server.state.mount.NameStates;
 import io.cadastre.server.sync.freshness.DueAncestors.Ancestor;
 import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.Read;
@@ -62,6 +63,41 @@ public record ChangeSyncs(
             isFoundAbsent(path.parent(), parent)
                 ? CompletableFuture.completedFuture(parent.staleReason())
                 : sync(path, SyncDepth.SELF, options));
+  }
+
+  /**
+   * Like {@link #beforeChange}, but looks a known object up first. If its bucket still has it, that
+   * proves every directory above it, so the parent needs no request.
+   *
+   * @param proven runs in that case
+   */
+  public CompletableFuture<String> beforeChange(
+      NamespacePath path, SyncOptions options, Runnable proven) {
+    if (!isObject(path)) {
+      return beforeChange(path, options);
+    }
+    return access(path, SyncDepth.SELF, options)
+        .next()
+        .thenCompose(own -> {
+          if (own.state() != null || own.covered().isEmpty() || !isObject(path)) {
+            return sync(path.parent(), SyncDepth.SELF, options);
+          }
+          proven.run();
+          return CompletableFuture.completedFuture(own.staleReason());
+        });
+  }
+
+  private boolean isObject(NamespacePath path) {
+    try (AppliedView view = leadership.view()) {
+      return view.mounts().resolve(path).filter(on -> on.mount().isBucket()).isPresent()
+          && parts
+              .memory()
+              .rules()
+              .resolve(view, path)
+              .filter(found -> found.exists() && !found.isDirectory())
+              .filter(found -> NameStates.describesStore(found.body()))
+              .isPresent();
+    }
   }
 
   /** Syncs the directory that gets a new entry, for a change that looks the entry up itself. */

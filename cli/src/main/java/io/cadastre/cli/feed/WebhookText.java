@@ -29,11 +29,8 @@ public final class WebhookText {
         mc admin service restart --json ALIAS && sleep 5
         mc ready ALIAS
         mc event add ALIAS/%3$s arn:minio:sqs::%2$s:webhook --ignore-existing --event put,delete%4$s
-        # Removes the target that release 0.3.0 printed, if it has the same URL:
-        mc admin config get ALIAS notify_webhook:%6$s 2>&1 | if grep -qF "endpoint=%1$s "; then mc event remove ALIAS/%3$s arn:minio:sqs::%6$s:webhook --event put,delete%4$s && mc admin config reset ALIAS notify_webhook:%6$s && mc admin service restart --json ALIAS && sleep 5; fi
-        mc ready ALIAS
       For Ceph, where RGW is the gateway's URL (test it first: version 16.2.15 then aborts on DeleteObjects).
-      An older release refuses the events of multisite sync or lifecycle rules, so the loop shows an error and omits them:
+      An older Ceph refuses the events of multisite sync or lifecycle rules, so the loop shows an error and omits them:
         topic=$(aws --endpoint-url "$RGW" sns create-topic --name %2$s --query TopicArn --output text \\
           --attributes "{\\"push-endpoint\\":\\"%1$s?secret=$SECRET\\",\\"persistent\\":\\"true\\"}")
         for more in ',"s3:ObjectLifecycle:Expiration:*","s3:ObjectSynced:*"' ',"s3:ObjectLifecycle:Expiration:*"' ''; do
@@ -41,7 +38,6 @@ public final class WebhookText {
             "{\\"TopicConfigurations\\":[{\\"Id\\":\\"%2$s\\",\\"TopicArn\\":\\"$topic\\",\\"Events\\":[\\"s3:ObjectCreated:*\\",\\"s3:ObjectRemoved:*\\"$more]}]}" &&
             echo "Subscribed to creations and removals$more" && break
         done
-        # If release 0.3.0 set up this webhook, remove its topic %6$s as the manual says under "Remove a webhook".
       Then run: cadastre fs check-mount %5$s\
       """;
 
@@ -125,8 +121,7 @@ public final class WebhookText {
         name(clusterId, mount),
         store[0],
         prefix,
-        ShellWords.quote(mount.getPath()),
-        "cadastre" + mount.getMountId());
+        ShellWords.quote(mount.getPath()));
   }
 
   /**

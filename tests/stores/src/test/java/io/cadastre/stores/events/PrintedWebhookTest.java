@@ -47,7 +47,7 @@ class PrintedWebhookTest {
 
   @ParameterizedTest
   @MethodSource(RealS3.SELECTED)
-  void twoClustersGetEventsAfterAnUpgradeAndARotation(RealS3 selected) throws Exception {
+  void twoClustersGetEventsAfterARemovalAndARotation(RealS3 selected) throws Exception {
     Assumptions.assumeTrue(selected != RealS3.SEAWEEDFS, "SeaweedFS has no bucket notifications");
     kind = selected;
     secrets = Files.writeString(directory.resolve("secret"), FIRST);
@@ -63,14 +63,11 @@ class PrintedWebhookTest {
             .mount("/lake", store.uri(), MountOptions.DEFAULT.withProperties(store.options()));
       }
       String printed = printedCommands(production);
-      String old =
-          printed.replaceAll(".*mc admin config get.*", "").replace(name(printed), OLD_NAME);
-      run(old, FIRST);
+      run(printed.replace(name(printed), OLD_NAME), FIRST);
       run(printedCommands(staging), FIRST);
       assertThat(notifications()).as("another cluster's old target stays").hasSize(2);
       run(printed, FIRST);
-      assertThat(notifications()).hasSize(kind == RealS3.MINIO ? 2 : 3);
-      run(old, FIRST);
+      assertThat(notifications()).hasSize(3);
       run(commands(section("Remove a webhook")), FIRST);
       assertThat(notifications()).hasSize(2).noneMatch(one -> one.matches(".*cadastre3\\b.*"));
       assertEventReaches(production, staging);

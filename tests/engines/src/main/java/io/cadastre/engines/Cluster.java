@@ -36,6 +36,12 @@ record Cluster(Path checkout, Path directory, String masters) {
     run("fs", "load-metadata", "-R", "-F", path);
   }
 
+  /** Makes the cluster cache a tree without a time limit, and loads it. */
+  void cache(String path) {
+    run("path-conf", "set", path, "cadastre.user.file.metadata.sync.interval=-1");
+    load(path);
+  }
+
   /** The calls and listings that all masters have served since they started. */
   long calls() throws IOException {
     long calls = 0;

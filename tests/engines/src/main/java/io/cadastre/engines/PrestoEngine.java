@@ -56,7 +56,7 @@ record PrestoEngine(PrestoServer presto, TrinoCluster trino, Cluster cluster, Pr
     Session sql = presto.session("gateway", place, place.storeUrl());
     BareStores.write(place.storeUrl() + "/t/f1", "1\n".repeat(2));
     BareStores.write(place.storeUrl() + "/t/f2", "1\n".repeat(2));
-    cluster.load(place.namespacePath());
+    cluster.cache(place.namespacePath());
     sql.execute("CREATE TABLE t (id int) WITH (format = 'TEXTFILE', external_location = 'ROOT/t')");
     String query = "SELECT count(*) FROM t";
     String before = sql.execute(query);

@@ -55,7 +55,7 @@ final class TrinoEngine implements Engine {
         new Job("Iceberg: CTAS, DELETE, optimize and DROP", place -> iceberg(route, place))
             .expecting(List.of("[27,486]", "left in the store: false")),
         new Job("a file that was replaced in the store", place -> replaced(route, place))
-            .expecting(List.of("[2]", "refused", "[100]")),
+            .expecting(List.of("[1]", "[2]", "refused", "[100]")),
         new Job("leader kill during INSERT and CTAS", place -> leaderKill(route, place))
             .expecting(List.of("[0]", "[0]", "[0]")));
   }
@@ -81,23 +81,29 @@ final class TrinoEngine implements Engine {
     return List.of(sums, "left in the store: " + BareStores.exists(place.storeUrl() + "/i"));
   }
 
-  /** Trino splits a file by its listed length, so it must not read the longer one silently. */
+  /**
+   * By default, the next query is right. With a cache, Trino splits a file by its old length, so it
+   * must not read the longer one silently.
+   */
   private List<String> replaced(Route route, Place place) throws Exception {
     Session hive = catalogs.hive(route, place);
-    BareStores.write(place.storeUrl() + "/t/f", "1\n".repeat(2));
-    cluster.load(place.namespacePath());
+    BareStores.write(place.storeUrl() + "/t/f", "1\n");
     hive.execute(
         "CREATE TABLE t (id int) WITH (format = 'TEXTFILE', external_location = 'cadastre:///lake/t')");
     String query = "SELECT sum(id) FROM t";
-    String before = hive.execute(query);
+    String first = hive.execute(query);
+    BareStores.write(place.storeUrl() + "/t/f", "1\n".repeat(2));
+    String exact = hive.execute(query);
+    cluster.cache(place.namespacePath());
     BareStores.write(place.storeUrl() + "/t/f", "1\n".repeat(100));
     String stale;
     try {
       stale = hive.execute(query);
     } catch (IOException e) {
-      stale = e.getMessage().contains("was replaced in its store") ? "refused" : e.getMessage();
+      boolean refused = e.getMessage().matches("(?s).*was replaced (or deleted )?in its store.*");
+      stale = refused ? "refused" : e.getMessage();
     }
-    return List.of(before, stale, hive.execute(query));
+    return List.of(first, exact, stale, hive.execute(query));
   }
 
   /** Writes from before the kill until after it. Returns the missing rows of each kind of write. */

@@ -156,7 +156,7 @@ final class TrinoPlanning {
     }
   }
 
-  /** Writes one file with one row for each partition, and loads the table. */
+  /** Writes one file with one row for each partition, and caches the table. */
   private void writePartitions(Place place) {
     URI table = URI.create(place.storeUrl() + "/t");
     try (S3Client client = S3Endpoint.bare().newClient()) {
@@ -166,6 +166,6 @@ final class TrinoPlanning {
             put -> put.bucket(table.getHost()).key(key), RequestBody.fromString(day + "\n"));
       }
     }
-    cluster.load(place.namespacePath());
+    cluster.cache(place.namespacePath());
   }
 }

@@ -1,8 +1,8 @@
 """Measures how long clients take to list a partitioned table of `scripts/lib/lake`, and what that costs.
 
-A client is a process that prints `ready`. Then it reads lines of `CALL TABLE SYNC_INTERVAL_MILLIS`, and prints the number of
-files that it found for each. The calls are `table` (one recursive listing), `partitions` (a listing of each partition, by 64
-callers) and `partition-files` (a recursive listing of each partition, by 64 callers).
+A client is a process that prints `ready`. Then it reads lines of `CALL TABLE FRESHNESS CALLERS`, and prints the number of files
+that it found for each. The calls are `table` (one recursive listing), `partitions` (a listing of each partition) and
+`partition-files` (a recursive listing of each partition). The freshness is a sync interval in milliseconds, or `scope`.
 """
 import argparse
 import re
@@ -12,18 +12,15 @@ import sys
 import time
 from collections import defaultdict
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from pathlib import Path
 from statistics import median
 from typing import Iterator, Optional
 from urllib.request import ProxyHandler, build_opener
 
 CALLS = ["table", "partitions", "partition-files"]
-NOT_LOADED, EXACT, DUE, FRESH = "not loaded", "exact", "due", "fresh"
-
-# Longer than a plan, so that a directory that is read ahead is still fresh when it is listed.
-DUE_SECONDS = 6
-FRESH_SECONDS = 86_400
+NOT_LOADED, EXACT, SCOPE, FRESH = "not loaded", "exact", "scope", "fresh"
+FRESHNESS = {NOT_LOADED: "86400000", EXACT: "0", SCOPE: "scope", FRESH: "86400000"}
 
 IDLE_WINDOW_SECONDS, IDLE_SHARE, SETTLE_LIMIT_SECONDS = 0.1, 0.1, 20
 
@@ -42,17 +39,12 @@ def cpu_seconds(pid: int) -> tuple[float, float]:
 class Master:
     pid: int
     unloaded: list[str]
-    synced_at: dict[str, float] = field(default_factory=dict)
+    loaded: str = ""
 
     def table(self, state: str) -> str:
-        """A table in this state. It waits for one to become due."""
         if state == NOT_LOADED:
-            return self.unloaded.pop()
-        if state in (EXACT, FRESH):
-            return max(self.synced_at, key=self.synced_at.__getitem__)
-        oldest = min(self.synced_at, key=self.synced_at.__getitem__)
-        time.sleep(max(0.0, self.synced_at[oldest] + DUE_SECONDS - time.monotonic()))
-        return oldest
+            self.loaded = self.unloaded.pop()
+        return self.loaded
 
 
 @dataclass
@@ -77,8 +69,8 @@ class Client:
         assert self.process.stdout
         return str(self.process.stdout.readline() or sys.exit(f"The client {self.family}, {self.name} has ended")).strip()
 
-    def plan(self, call: str, table: str, interval_seconds: int) -> int:
-        print(call, table, interval_seconds * 1000, file=self.process.stdin, flush=True)
+    def plan(self, call: str, table: str, state: str, callers: int) -> int:
+        print(call, table, FRESHNESS[state], callers, file=self.process.stdin, flush=True)
         return int(self.read())
 
     def work(self) -> list[float]:
@@ -113,24 +105,17 @@ class Benchmark:
     def plan(self, call: str, state: str, client: Client) -> float:
         table = client.master.table(state) if client.master else "table0000"
         start = time.monotonic()
-        files = client.plan(call, table, {EXACT: 0, DUE: DUE_SECONDS}.get(state, FRESH_SECONDS))
+        files = client.plan(call, table, state, self.options.callers)
         if files != self.options.files:
             sys.exit(f"{client.family}, {client.name} found {files} files of {self.options.files} in {table}")
-        if client.master:
-            client.master.synced_at[table] = time.monotonic()
         return time.monotonic() - start
 
     def measure(self, call: str, state: str, client: Client) -> Run:
-        if client.master and state == DUE:
-            client.master.table(state)
         requests, before = self.requests(), client.work()
         seconds = self.plan(call, state, client)
         client.settle()
         used = [(after - earlier) * 1e6 / self.options.files for after, earlier in zip(client.work(), before)]
-        run = Run(seconds, self.requests() - requests, sum(used[1:]), used[0])
-        if client.master and state == FRESH and run.requests:
-            sys.exit(f"A fresh plan of {client.family}, {client.name} sent {run.requests} requests to the bucket")
-        return run
+        return Run(seconds, self.requests() - requests, sum(used[1:]), used[0])
 
     def warm_up(self, call: str, state: str, client: Client) -> None:
         """Python has no JIT compiler, and the supply of tables that are not loaded is limited."""
@@ -145,14 +130,20 @@ class Benchmark:
         print(f"{call}, {state}", file=sys.stderr, flush=True)
         syncing = {client.master.pid: client for client in reversed(self.clients) if client.master}.values()
         clients = [client for client in self.clients if state == FRESH or client in syncing]
+        clients = [client for client in clients if state != SCOPE or client.name == "Cadastre"]
         for client in clients:
-            if client.master and not client.master.synced_at and state != NOT_LOADED:
+            if client.master and not client.master.loaded and state != NOT_LOADED:
                 self.measure(call, NOT_LOADED, client)
             self.first[call, state, client] = self.measure(call, state, client)
             self.warm_up(call, state, client)
         for _ in range(self.options.runs):
             for client in clients:
                 self.runs[call, state, client].append(self.measure(call, state, client))
+        for client in clients:
+            # A master's periodic probe of the bucket can fall into one of the plans.
+            fewest = min(run.requests for run in (self.first[call, state, client], *self.runs[call, state, client]))
+            if client.master and state == FRESH and fewest:
+                sys.exit(f"Each fresh plan of {client.family}, {client.name} sent at least {fewest} requests to the bucket")
 
     def seconds(self, call: str, state: str, client: Client) -> float:
         return median(run.seconds for run in self.runs[call, state, client])
@@ -204,12 +195,13 @@ def main() -> None:
     parser.add_argument("--client", nargs=4, action="append", required=True, metavar=("FAMILY", "NAME", "MASTER_PID", "COMMAND"),
                         help="the pid is - for a client of the bucket, or `child` if it starts a master and prints `ready PID`")
     parser.add_argument("--runs", type=int, default=5)
+    parser.add_argument("--callers", type=int, default=64, help="the threads that list partitions")
     parser.add_argument("--warm-up", type=float, default=12, help="seconds for each client and case")
     parser.add_argument("--only", default="", help="a regular expression for 'CALL, STATE'")
     parser.add_argument("--only-clients", default="", help="a regular expression for 'FAMILY NAME'")
     parser.add_argument("--chart", type=Path, help="the SVG file to write")
     options = parser.parse_args()
-    states = NOT_LOADED, EXACT, DUE, FRESH
+    states = NOT_LOADED, EXACT, SCOPE, FRESH
     cases = [(call, state) for call in CALLS for state in states if re.search(options.only, f"{call}, {state}")]
     benchmark = Benchmark(options)
     if not cases or not benchmark.clients:

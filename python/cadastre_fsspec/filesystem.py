@@ -18,6 +18,7 @@ from .cluster.identity import Identity
 from .cluster.lookups import Lookups
 from .cluster.masters import Masters
 from .cluster.namespace import Entry, Namespace
+from .cluster.scopes import changing
 from .copies.batches import delete_files
 from .copies.bulk import Progress, Transfer, Transfers
 from .copies.pairing import local, pair_copies, pair_moves
@@ -86,6 +87,7 @@ class CadastreFileSystem(MetadataMethods):
 
     # Changes of names
 
+    @changing()
     def mkdir(self, path: PathLike, create_parents: bool = True, exist_ok: bool = False, mode: int = 0o777, **kwargs: Any) -> None:
         """UPath always passes a `mode`. Its default chooses nothing, so a directory in a bucket inherits its mode."""
         chosen = {} if mode == 0o777 else {"mode": f"{mode & ~_UMASK:04o}", "unmaskedMode": f"{mode:04o}"}
@@ -107,10 +109,12 @@ class CadastreFileSystem(MetadataMethods):
         entry = self._visible(path)
         return bool(entry and (entry["type"] == "directory" and is_s3(entry.get("storeUri", "")) or self._namespace.refresh(path)))
 
+    @changing()
     def makedirs(self, path: PathLike, exist_ok: bool = False) -> None:
         """Programs call this before they write files. As with s3fs, no marker remains beside those."""
         self._make_directory(normalize(path), create_parents=True, exist_ok=exist_ok, for_files=True)
 
+    @changing()
     def rm_file(self, path: PathLike, **kwargs: Any) -> None:
         self._delete(normalize(path), recursive=False)
 
@@ -126,12 +130,14 @@ class CadastreFileSystem(MetadataMethods):
         if file:
             file.mark_deleted()
 
+    @changing()
     def rmdir(self, path: PathLike) -> None:
         entry = self.info(path)
         if entry["type"] != "directory":
             raise NotADirectoryError(f"Not a directory: {entry['name']}")
         self._namespace.change("delete", path=entry["name"], id=entry["id"])
 
+    @changing()
     def rm(self, path: AnyPaths, recursive: bool = False, maxdepth: Optional[int] = None, batch_size: Optional[int] = None,
            **kwargs: Any) -> None:
         """A missing path does not stop the others. In a list of a bucket's paths it is no error at all, as with s3fs."""
@@ -167,6 +173,7 @@ class CadastreFileSystem(MetadataMethods):
         if missing and not (isinstance(path, list) and all(map(self._namespace.mounts().is_in_bucket, missing))):
             raise missing[min(missing)]
 
+    @changing()
     def mv(self, path1: AnyPaths, path2: AnyPaths, recursive: bool = False, maxdepth: Optional[int] = None, overwrite: bool = True,
            **kwargs: Any) -> None:
         """Moves to where `copy` would copy. With `overwrite=False` an existing destination raises FileExistsError."""
@@ -209,7 +216,8 @@ class CadastreFileSystem(MetadataMethods):
             return LayeredFile(self, entry["name"], stored) if whole is None else stored
         if mode not in ("wb", "xb"):
             raise ValueError(f"Mode {mode} is not supported: a file can be replaced, but not changed or appended to")
-        file = NewFile(*self._writer.open(normalize(path), mode == "xb", autocommit, kwargs), autocommit)
+        with changing():
+            file = NewFile(*self._writer.open(normalize(path), mode == "xb", autocommit, kwargs), autocommit)
         self._new_files[file.path] = file
         return file
 
@@ -266,6 +274,7 @@ class CadastreFileSystem(MetadataMethods):
             read = _returning((OSError,) if on_error == "return" else (), lambda each: self.cat_file(*each, **kwargs))
             return concurrently(read, list(zip(names, starts, ends)), worker_count(batch_size))
 
+    @changing()
     def pipe(self, path: Any, value: Optional[bytes] = None, batch_size: Optional[int] = None, callback: Any = None,
              **kwargs: Any) -> None:
         if not isinstance(path, Mapping):
@@ -277,6 +286,7 @@ class CadastreFileSystem(MetadataMethods):
                                                callback, worker_count(batch_size), kwargs) as transfers:
             transfers.run(pairs)
 
+    @changing()
     def pipe_file(self, path: PathLike, value: Any = None, mode: str = "overwrite", data: Any = None, **kwargs: Any) -> None:
         """s3fs names the value `data`, and also takes text."""
         value = data if value is None else value
@@ -285,6 +295,7 @@ class CadastreFileSystem(MetadataMethods):
     def _to_write(self, mode: str, options: dict[str, Any]) -> dict[str, Any]:
         return {"mode": "xb" if mode == "create" else "wb", "autocommit": not self._intrans} | options
 
+    @changing()
     def touch(self, path: PathLike, truncate: bool = True, data: Any = None, **kwargs: Any) -> None:
         """Without `truncate`, keeps even a file that the cluster has not seen yet. Ignores `data`, as s3fs does."""
         if truncate or not self._namespace.lookup(normalize(path), fresh=True):
@@ -294,6 +305,7 @@ class CadastreFileSystem(MetadataMethods):
 
     # Copies
 
+    @changing()
     def put(self, lpath: AnyPaths, rpath: AnyPaths, recursive: bool = False, callback: Any = None, maxdepth: Optional[int] = None,
             batch_size: Optional[int] = None, **kwargs: Any) -> None:
         with self._one_call():
@@ -301,6 +313,7 @@ class CadastreFileSystem(MetadataMethods):
             self._each(lambda source, target, child: self.put_file(source, target, callback=child, **kwargs), pairs,
                        isinstance(lpath, list), _local_type, callback, batch_size, kwargs)
 
+    @changing()
     def put_file(self, lpath: PathLike, rpath: PathLike, callback: Any = None, mode: str = "overwrite", **kwargs: Any) -> None:
         if os.path.isdir(lpath):
             self._make_directory(normalize(rpath), create_parents=True, exist_ok=True, for_files=True)
@@ -351,6 +364,7 @@ class CadastreFileSystem(MetadataMethods):
             return False
         return True
 
+    @changing()
     def copy(self, path1: AnyPaths, path2: AnyPaths, recursive: bool = False, maxdepth: Optional[int] = None,
              on_error: Optional[str] = None, batch_size: Optional[int] = None, callback: Any = None, **kwargs: Any) -> None:
         raises = on_error == "raise" or on_error is None and not recursive
@@ -368,6 +382,7 @@ class CadastreFileSystem(MetadataMethods):
                 self._lookups.load(source for source, _ in pairs)
             self._each(copy_one, pairs, isinstance(path1, list), self._own_type, callback, batch_size, kwargs)
 
+    @changing()
     def cp_file(self, path1: PathLike, path2: PathLike, **kwargs: Any) -> None:
         deferred = self.transaction.files if self._intrans else None
 

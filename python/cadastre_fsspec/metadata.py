@@ -2,11 +2,11 @@
 
 import hashlib
 import posixpath
-from contextlib import nullcontext, suppress
+from contextlib import contextmanager, nullcontext, suppress
 from datetime import datetime, timezone
 from glob import has_magic
 from operator import itemgetter
-from typing import Any, Iterable, Optional
+from typing import Any, Iterable, Iterator, Optional
 from weakref import WeakValueDictionary
 
 from fsspec import AbstractFileSystem
@@ -38,6 +38,19 @@ class MetadataMethods(AbstractFileSystem):
     _new_files: "WeakValueDictionary[str, NewFile]"
 
     # Attributes and listings
+
+    @contextmanager
+    def scope(self) -> Iterator[None]:
+        """In the block, reads show every change that a store had finished before the block began, and share their syncs.
+
+        They may miss later changes of other programs. The scope applies to every thread that uses this object.
+        """
+        try:
+            with self._namespace.scopes.new():
+                self.invalidate_cache()
+                yield
+        finally:
+            self.invalidate_cache()
 
     def info(self, path: PathLike, refresh: bool = False, version_id: Optional[str] = None, **kwargs: Any) -> Entry:
         path = normalize(path)

@@ -16,6 +16,7 @@ from .listing import Listing, check_skipped, for_fsspec, of_one_state
 from .masters import Masters
 from .mounts import Mounts
 from .savings import NEUTRAL, Headers, Savings
+from .scopes import Scopes
 
 Entry = dict[str, Any]
 NAME_FIELDS = "path,type,incomplete"  # What a listing of names needs.
@@ -67,6 +68,7 @@ class Namespace:
         self._allow_skipped = allow_skipped
         self.savings = Savings()
         self.calls = Calls()
+        self.scopes = Scopes()
         self.kinds = StoreKinds(lambda: self.mounts().entries())
         self.on_change: Callable[[str], None] = lambda path: None  # Also called if a change may have happened.
         masters.extra_headers = self.savings.report
@@ -78,7 +80,7 @@ class Namespace:
 
     @property
     def _query(self) -> dict[str, str]:
-        return {"syncInterval": "0"} if _syncs.get() else self._interval
+        return {"syncInterval": "0"} if _syncs.get() else self._interval | self.scopes.query()
 
     def status(self, path: str, effect: Headers = NEUTRAL, verifies: bool = False, confirms: bool = False) -> Entry:
         """`effect` is from `savings`. By default, the status is a step of another call, and saves the store nothing.

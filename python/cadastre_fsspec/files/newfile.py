@@ -11,6 +11,7 @@ import weakref
 from contextlib import suppress
 from typing import Any, Callable, Optional
 
+from ..cluster.scopes import changing
 from ..drivers.kinds import is_s3
 from ..drivers.objects import error_code, has_own_stamp
 from .endings import Ending
@@ -64,6 +65,7 @@ class _Upload:
         if self._discarded:
             raise OSError(f"{self._path} cannot be committed: writing it has failed")
 
+    @changing()
     def commit(self) -> None:
         self.check_not_discarded()
         if not self.settled:
@@ -105,6 +107,7 @@ class _Upload:
                               'or another header. Only mode "w" and overwrite=True work without If-None-Match') from error
             raise
 
+    @changing()
     def discard(self, upload_failed: bool = False) -> None:
         if self.settled:
             return

@@ -500,7 +500,7 @@ public final class CadastreFileSystem extends FileSystem {
       Progressable progress,
       Options.ChecksumOpt checksums)
       throws IOException {
-    boolean exists = exists(path);
+    boolean exists = call(path, cluster::existsForChange);
     CreateFlag.validate(path, exists, flags);
     return exists && flags.contains(CreateFlag.APPEND)
         ? append(path, bufferSize, progress)

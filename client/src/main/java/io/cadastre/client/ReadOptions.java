@@ -4,6 +4,7 @@ import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.core.api.proto.ReadLevel;
 import io.cadastre.core.api.proto.SyncOptions;
 import java.util.OptionalLong;
+import java.util.UUID;
 
 /**
  * When a read syncs with the store, and how current its result must be.
@@ -21,6 +22,7 @@ import java.util.OptionalLong;
  * @param freshTables whatever the interval, compare the logs of Delta, Iceberg, Hudi, Paimon, Lance
  *     and Spark's file sink with the store on every access, and likewise everything else inside
  *     such a table except for the status of a known data file.
+ * @param scope the id of a scope, or empty; see {@link #withNewScope}
  */
 public record ReadOptions(
     LoadType loadType,
@@ -30,7 +32,8 @@ public record ReadOptions(
     LoadType defaultLoadType,
     OptionalLong defaultSyncIntervalMillis,
     boolean allowStale,
-    boolean freshTables) {
+    boolean freshTables,
+    String scope) {
   public static final ReadOptions DEFAULT =
       new ReadOptions(
           LoadType.LOAD_TYPE_DEFAULT,
@@ -40,7 +43,8 @@ public record ReadOptions(
           LoadType.LOAD_TYPE_DEFAULT,
           OptionalLong.empty(),
           false,
-          false);
+          false,
+          "");
 
   public ReadOptions {
     check(syncIntervalMillis, "syncIntervalMillis");
@@ -64,7 +68,8 @@ public record ReadOptions(
         defaultLoadType,
         defaultSyncIntervalMillis,
         allowStale,
-        freshTables);
+        freshTables,
+        scope);
   }
 
   public ReadOptions withSyncIntervalMillis(long newMillis) {
@@ -76,7 +81,8 @@ public record ReadOptions(
         defaultLoadType,
         defaultSyncIntervalMillis,
         allowStale,
-        freshTables);
+        freshTables,
+        scope);
   }
 
   public ReadOptions withReadLevel(ReadLevel newLevel) {
@@ -88,7 +94,8 @@ public record ReadOptions(
         defaultLoadType,
         defaultSyncIntervalMillis,
         allowStale,
-        freshTables);
+        freshTables,
+        scope);
   }
 
   /** Returns options with the level BOUNDED, which accept any result that is no older than this. */
@@ -101,7 +108,8 @@ public record ReadOptions(
         defaultLoadType,
         defaultSyncIntervalMillis,
         allowStale,
-        freshTables);
+        freshTables,
+        scope);
   }
 
   public ReadOptions withDefaultLoadType(LoadType newLoadType) {
@@ -113,7 +121,8 @@ public record ReadOptions(
         newLoadType,
         defaultSyncIntervalMillis,
         allowStale,
-        freshTables);
+        freshTables,
+        scope);
   }
 
   public ReadOptions withDefaultSyncIntervalMillis(long newMillis) {
@@ -125,7 +134,8 @@ public record ReadOptions(
         defaultLoadType,
         OptionalLong.of(newMillis),
         allowStale,
-        freshTables);
+        freshTables,
+        scope);
   }
 
   public ReadOptions withAllowStale(boolean newAllowStale) {
@@ -137,7 +147,8 @@ public record ReadOptions(
         defaultLoadType,
         defaultSyncIntervalMillis,
         newAllowStale,
-        freshTables);
+        freshTables,
+        scope);
   }
 
   /** Returns options that keep the logs of tables fresh, whatever the sync interval. */
@@ -150,7 +161,31 @@ public record ReadOptions(
         defaultLoadType,
         defaultSyncIntervalMillis,
         allowStale,
-        newFreshTables);
+        newFreshTables,
+        scope);
+  }
+
+  /**
+   * Returns options for one job. Their reads show every change that a store had finished before the
+   * first of them began, and share their requests to the store. They may miss later changes of
+   * other programs, so a loop that polls must not use them.
+   */
+  public ReadOptions withNewScope() {
+    return withScope(UUID.randomUUID().toString());
+  }
+
+  /** Returns options that join the {@link #scope} of another process; empty for no scope. */
+  public ReadOptions withScope(String newScope) {
+    return new ReadOptions(
+        loadType,
+        syncIntervalMillis,
+        readLevel,
+        boundMillis,
+        defaultLoadType,
+        defaultSyncIntervalMillis,
+        allowStale,
+        freshTables,
+        newScope);
   }
 
   SyncOptions toProto() {
@@ -159,7 +194,8 @@ public record ReadOptions(
             .setLoadType(loadType)
             .setDefaultLoadType(defaultLoadType)
             .setAllowStale(allowStale)
-            .setFreshTables(freshTables);
+            .setFreshTables(freshTables)
+            .setScope(scope);
     syncIntervalMillis.ifPresent(sync::setIntervalMillis);
     defaultSyncIntervalMillis.ifPresent(sync::setDefaultIntervalMillis);
     return sync.build();

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 
@@ -73,6 +74,11 @@ public final class RewrittenBucket implements AutoCloseable {
           return RECORD.formatted(keys.key(number));
         })
         .collect(Collectors.joining(",", "{\"Records\":[", "]}"));
+  }
+
+  /** The size of all files. */
+  public long bytes() {
+    return LongStream.range(0, keys.files()).map(keys::size).sum();
   }
 
   public long requests() {

@@ -64,6 +64,11 @@ public final class EventsProof extends Proof {
   @Option(names = "--tls", description = "Serve the bucket over TLS.")
   private boolean tls;
 
+  @Option(
+      names = "--unread",
+      description = "Read nothing until the last change, and then count all.")
+  private boolean unread;
+
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final AtomicLong changes = new AtomicLong();
@@ -143,10 +148,14 @@ public final class EventsProof extends Proof {
   private void follow(
       MetadataClient client, RewrittenBucket bucket, URI webhook, int duration, Verdict verdict)
       throws InterruptedException {
-    long loaded = bytes(client);
+    long loaded = bucket.bytes();
     long requests = bucket.requests();
-    long start = System.nanoTime();
     LongSupplier backlog = () -> changes.get() - (bytes(client) - loaded);
+    if (!unread) {
+      // The leader follows the changes only of what is read.
+      drain(backlog);
+    }
+    long start = System.nanoTime();
     ExecutorService senders = Executors.newFixedThreadPool(SENDERS);
     for (int i = 0; i < SENDERS; i++) {
       senders.execute(() -> send(bucket, webhook, start, (long) rate * duration));
@@ -154,11 +163,18 @@ public final class EventsProof extends Proof {
     senders.shutdown();
     List<Long> samples = new ArrayList<>();
     while (!senders.awaitTermination(SAMPLE_SECONDS, TimeUnit.SECONDS)) {
-      samples.add(backlog.getAsLong());
+      if (!unread) {
+        samples.add(backlog.getAsLong());
+      }
     }
     long sent = System.nanoTime();
     double achieved = changes.get() * 1e9 / (sent - start);
-    verdict.note("the backlog every %d s: %s", SAMPLE_SECONDS, samples);
+    if (unread) {
+      verdict.note("%,d requests were sent before the first read", bucket.requests() - requests);
+      client.withTimeout(Duration.ofMinutes(30)).count(MOUNT);
+    } else {
+      verdict.note("the backlog every %d s: %s", SAMPLE_SECONDS, samples);
+    }
     long left = drain(backlog);
     double drainSeconds = (System.nanoTime() - sent) / 1e9;
     verdict.claim(left == 0, "all %,d changes are synced; %d are not", changes.get(), left);

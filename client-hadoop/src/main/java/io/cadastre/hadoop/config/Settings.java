@@ -22,6 +22,7 @@ public final class Settings {
   public static final String TLS_CA = "fs.cadastre.tls.ca";
   public static final String SYNC_INTERVAL = "fs.cadastre.sync.interval";
   public static final String SYNC_TABLES = "fs.cadastre.sync.tables";
+  static final String SCOPE = "fs.cadastre.scope";
   public static final String TIMEOUT = "fs.cadastre.timeout";
   static final String COMMIT_WAIT = "fs.cadastre.commit.wait";
   public static final String ICEBERG_CHECK = "fs.cadastre.iceberg.check";

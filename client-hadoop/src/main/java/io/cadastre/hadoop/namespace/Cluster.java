@@ -1,6 +1,7 @@
 package io.cadastre.hadoop.namespace;
 
 import io.cadastre.hadoop.config.Identity;
+import io.cadastre.hadoop.config.Scope;
 import io.cadastre.hadoop.config.Settings;
 import io.cadastre.hadoop.http.Masters;
 import io.cadastre.hadoop.http.Refusal;
@@ -42,6 +43,7 @@ public final class Cluster {
   private final Masters masters;
   private final StoreKinds kinds = new StoreKinds(this::mounts);
   private final String syncInterval;
+  private final Scope scope;
   private final boolean checksAbsence;
   private final boolean checksPlans;
   private final SkippedEntries skipped;
@@ -51,6 +53,7 @@ public final class Cluster {
   public Cluster(Configuration configuration, UserGroupInformation user) throws IOException {
     masters = new Masters(configuration, Identity.headers(configuration, user));
     syncInterval = Settings.syncInterval(configuration);
+    scope = new Scope(configuration);
     checksAbsence = Settings.checksAbsence(configuration);
     checksPlans = Settings.checksLength(configuration) && !syncsEveryCall();
     skipped = new SkippedEntries(configuration);
@@ -62,7 +65,7 @@ public final class Cluster {
   /** A status that the caller has requested, and that would have cost a request to the store. */
   public Entry requestedStatus(String path) throws IOException {
     try {
-      Entry entry = new Entry(masters.get("/v1/status", planned(path)), kinds);
+      Entry entry = new Entry(masters.get("/v1/status", scoped(planned(path))), kinds);
       if (entry.isDirectory()) {
         savings().ofStatusWithoutObject(path, false);
       }
@@ -86,6 +89,11 @@ public final class Cluster {
   /** A status for a write or a copy. */
   public Entry status(String path) throws IOException {
     return auxiliaryStatus(planned(path));
+  }
+
+  /** Whether a change finds something at a path. No scope applies. */
+  public boolean existsForChange(String path) throws IOException {
+    return ifPresent(() -> status(path)).filter(entry -> !entry.isUploading()).isPresent();
   }
 
   private Entry auxiliaryStatus(Map<String, String> parameters) throws IOException {
@@ -124,7 +132,7 @@ public final class Cluster {
    * not look a known object up, even on an exact mount.
    */
   public Entry opening(String path) throws IOException {
-    Map<String, String> parameters = planned(path);
+    Map<String, String> parameters = scoped(planned(path));
     parameters.put("verifies", "known");
     return sourceFile(path, parameters);
   }
@@ -308,7 +316,7 @@ public final class Cluster {
 
   /** Like {@link #count}, for a caller that reports the totals. */
   public Map<String, Object> completeCount(String path) throws IOException {
-    Map<String, Object> count = count(path);
+    Map<String, Object> count = masters.get("/v1/count", scoped(reading(path)));
     skipped.check(path, count);
     return count;
   }
@@ -348,7 +356,7 @@ public final class Cluster {
    * Like {@link #listAll}, for what matches a pattern or its first components below a directory.
    */
   public List<ListedEntry> listMatching(String path, String pattern) throws IOException {
-    Map<String, String> parameters = reading(path);
+    Map<String, String> parameters = scoped(reading(path));
     parameters.put("pattern", pattern);
     return listAll(path, parameters, skipped::check);
   }
@@ -412,8 +420,18 @@ public final class Cluster {
     return parameters;
   }
 
-  private Map<String, String> listing(String path, boolean recursive, ListedEntry after) {
-    Map<String, String> parameters = reading(path);
+  /** For a listing, or a status that the program has requested. */
+  private Map<String, String> scoped(Map<String, String> parameters) throws IOException {
+    String id = scope.current();
+    if (!id.isEmpty()) {
+      parameters.put("scope", id);
+    }
+    return parameters;
+  }
+
+  private Map<String, String> listing(String path, boolean recursive, ListedEntry after)
+      throws IOException {
+    Map<String, String> parameters = after == null ? scoped(reading(path)) : reading(path);
     if (recursive) {
       parameters.put("recursive", "true");
     }

@@ -98,9 +98,16 @@ public interface SyncKeys {
       key("cadastre.master.metadata.sync.read.ahead", ValueTypes.integer(0, 256, "requests"))
           .defaultValue("16")
           .doc(
-              "When callers list neighboring directories with a positive sync interval, the leader"
+              "When callers list neighboring directories in a scope or with a positive sync interval, the leader"
                   + " syncs the next ones in advance. This is the maximum number of store listings"
                   + " that may be ahead of the callers in one directory. 0 disables read-ahead.");
+
+  ConfigKey<Duration> SYNC_SCOPE_MAX_AGE =
+      key("cadastre.master.metadata.sync.scope.max.age", DurationType.between("0", "24h"))
+          .defaultValue("10m")
+          .doc(
+              "How long the reads of a scope may share their syncs. Its later reads are exact, so"
+                  + " a scope that is never ended cannot hide changes for longer.");
 
   ConfigKey<Integer> SYNC_UFS_PREFETCH_POOL_SIZE =
       key(

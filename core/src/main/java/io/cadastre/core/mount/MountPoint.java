@@ -53,6 +53,11 @@ public record MountPoint(
     return storeUri.startsWith("s3://") || storeUri.startsWith("s3a://");
   }
 
+  /** Whether the store is HDFS. */
+  public boolean isHdfs() {
+    return storeUri.startsWith("hdfs:");
+  }
+
   /** The value of an option; the last one, if it was given twice. */
   public Optional<String> option(String name) {
     return options.stream()

@@ -134,7 +134,12 @@ public final class FeedReads {
       ReadFeed given = call.request().getReadFeed();
       this.call = call;
       this.path = NamespacePath.of(given.getPath());
-      this.request = given.toBuilder().setFrom(given.getFrom().strip()).build();
+      // In a scope, a watcher would see no further change.
+      this.request =
+          given.toBuilder()
+              .setFrom(given.getFrom().strip())
+              .setSync(given.getSync().toBuilder().clearScope())
+              .build();
       // The retry of a call without a position would start later, and miss the changes in between.
       long wanted =
           FeedStart.isStart(request.getFrom())

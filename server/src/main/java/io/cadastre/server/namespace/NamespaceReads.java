@@ -184,6 +184,11 @@ public final class NamespaceReads {
     Count request = call.request().getCount();
     LargestEntries.checkLimit(Integer.toUnsignedLong(request.getLargest()));
     NamespacePath path = NamespacePath.of(request.getPath());
+    if (request.getSkipSync()) {
+      try (AppliedView view = replica.newestView()) {
+        sync.readPaths().addTotals(view, path);
+      }
+    }
     ReadNeed need =
         request.getSkipSync() ? ofState(call) : need(call, path, SyncDepth.ALL, request.getSync());
     return answer(

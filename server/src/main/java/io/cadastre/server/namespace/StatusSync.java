@@ -51,6 +51,7 @@ record StatusSync(SyncOptions options, boolean exact, String unverifiedUri) {
               .setLoadType(load)
               .clearFreshTables()
               .clearReadsSplit()
+              .clearScope()
               .build();
       return new StatusSync(loaded, true, read.mount().storeUri());
     }

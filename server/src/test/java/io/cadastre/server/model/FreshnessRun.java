@@ -417,7 +417,10 @@ final class FreshnessRun implements Run {
   /** Reads at interval 0 repair what others would show wrongly, so some rounds have none. */
   private List<Long> drawIntervals(boolean hasPolicies) {
     if (hasPolicies) {
-      return dice.oneOf(List.of(MountReader.BY_POLICY), List.of(MountReader.BY_POLICY, -1L, 0L));
+      return dice.oneOf(
+          List.of(MountReader.BY_POLICY),
+          List.of(MountReader.BY_POLICY, -1L, 0L),
+          List.of(MountReader.BY_POLICY, MountReader.IN_SCOPE));
     }
     long brief = dice.between(20, 400);
     return dice.oneOf(
@@ -426,6 +429,8 @@ final class FreshnessRun implements Run {
         List.of(MountReader.BY_POLICY),
         List.of(MountReader.BY_POLICY, -1L),
         List.of(-1L, 0L),
+        List.of(MountReader.IN_SCOPE),
+        List.of(MountReader.IN_SCOPE, -1L, brief),
         List.of(-1L, brief, HOUR_MILLIS),
         List.of(-1L, 0L, brief, HOUR_MILLIS));
   }

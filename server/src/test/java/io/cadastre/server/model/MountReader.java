@@ -38,6 +38,9 @@ final class MountReader {
    */
   static final long BY_POLICY = -2;
 
+  /** In place of an interval: the read joins the scope that all readers share, or begins one. */
+  static final long IN_SCOPE = -3;
+
   /** Marks have whole milliseconds. */
   private static final long ROUNDING_NANOS = MILLISECONDS.toNanos(2);
 
@@ -58,6 +61,9 @@ final class MountReader {
   private boolean faults;
   private boolean longRename;
   private int reads;
+  private Scope scope;
+
+  private record Scope(String id, long beginNanos) {}
 
   MountReader(World world, SharedStore store, Dice dice, SimulatedCluster.Clocks clocks) {
     this.world = world;
@@ -85,7 +91,7 @@ final class MountReader {
     if (dice.chance(3)) {
       load(mount);
     }
-    if ((intervalMillis > 0 && dice.chance(40))
+    if (((intervalMillis > 0 || intervalMillis == IN_SCOPE) && dice.chance(40))
         || (intervalMillis == BY_POLICY && dice.chance(10))) {
       walk(mount, intervalMillis);
       return;
@@ -144,6 +150,14 @@ final class MountReader {
     if (inner.isPresent() && inner.get().hides(path)) {
       return read(mount, request, UfsPath.parent(inner.get().point), intervalMillis);
     }
+    if (intervalMillis == IN_SCOPE && (scope == null || dice.chance(10))) {
+      scope = new Scope(reads + "-" + world.scheduler.now(), world.scheduler.now());
+    }
+    Scope own = scope;
+    ReadOptions read =
+        intervalMillis == IN_SCOPE
+            ? ReadOptions.DEFAULT.withLoadType(LoadType.ONCE).withScope(own.id())
+            : options(intervalMillis);
     String what =
         "read "
             + ++reads
@@ -151,7 +165,9 @@ final class MountReader {
             + request
             + " "
             + mount.resolve(path)
-            + (intervalMillis == BY_POLICY ? " by policy" : " at interval " + intervalMillis);
+            + (intervalMillis == IN_SCOPE
+                ? " in scope " + own.id()
+                : intervalMillis == BY_POLICY ? " by policy" : " at interval " + intervalMillis);
     // Retries would hide an error that other clients report.
     MetadataClient client =
         mount
@@ -159,11 +175,12 @@ final class MountReader {
             .client()
             .withReadFrom(dice.oneOf(ReadFrom.values()))
             .withRetries(faults && dice.chance(50))
-            .withReadOptions(options(intervalMillis));
+            .withReadOptions(read);
     store.collectEvents();
     world.history.note(what);
-    Judgment judgment =
-        new Judgment(world.invariants, mount, inner, path, tolerances(mount, intervalMillis), what);
+    BiFunction<Mount, String, Tolerance> tolerances =
+        intervalMillis == IN_SCOPE ? tolerances(own) : tolerances(mount, intervalMillis);
+    Judgment judgment = new Judgment(world.invariants, mount, inner, path, tolerances, what);
     Map<String, StoreValue> shown = new TreeMap<>();
     covered(request, path).forEach(covered -> shown.put(covered, StoreValue.ABSENT));
     try {
@@ -173,11 +190,11 @@ final class MountReader {
             case LIST, LIST_RECURSIVE -> {
               ListOptions options =
                   ListOptions.DEFAULT
-                      .withRead(options(intervalMillis))
+                      .withRead(read)
                       .withRecursive(request == Request.LIST_RECURSIVE);
               yield list(client, mount, path, options, shown, what);
             }
-            case WINDOW -> window(client, mount, path, intervalMillis, shown, what);
+            case WINDOW -> window(client, mount, path, read, shown, what);
             case COUNT -> {
               count(client, mount, path, judgment, what);
               yield false;
@@ -206,6 +223,12 @@ final class MountReader {
     return intervalMillis == BY_POLICY
         ? ReadOptions.DEFAULT
         : ReadOptions.DEFAULT.withLoadType(LoadType.ONCE).withSyncIntervalMillis(intervalMillis);
+  }
+
+  /** A scope compares no clocks, so it gets no allowance for their differences or for rounding. */
+  private BiFunction<Mount, String, Tolerance> tolerances(Scope scope) {
+    Tolerance own = new Tolerance(world.scheduler.now() - scope.beginNanos(), LoadType.ONCE);
+    return (on, path) -> own;
   }
 
   /** The tolerance for each absolute path, of a read that begins now. */
@@ -288,7 +311,7 @@ final class MountReader {
       MetadataClient client,
       Mount mount,
       String path,
-      long intervalMillis,
+      ReadOptions read,
       Map<String, StoreValue> shown,
       String what) {
     List<String> names =
@@ -298,7 +321,7 @@ final class MountReader {
             .toList();
     String name = names.isEmpty() ? "" : dice.from(names);
     boolean byPrefix = dice.chance(30) && !name.isEmpty();
-    ListOptions all = ListOptions.DEFAULT.withRead(options(intervalMillis));
+    ListOptions all = ListOptions.DEFAULT.withRead(read);
     ListOptions options =
         byPrefix
             ? all.withPrefix(name.substring(0, 1))

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -24,6 +25,8 @@ final class ParquetEngine extends SparkEngine {
             place -> dynamicOverwrite(session(place.url()), place)),
         new Job("dynamic overwrite with the protocol of spark-hadoop-cloud", this::cloudOverwrite),
         new Job("overwrite after an append in the store", this::overwriteAfterOutsideAppend),
+        new Job("queries in scopes", this::scopes)
+            .expecting(List.of("4", "4", "14", "19", "24")),
         new Job("leader kill during an append", this::leaderKill),
         new Job("leader kill during an overwrite with a multipart file", this::multipartOverwrite));
   }
@@ -87,11 +90,30 @@ final class ParquetEngine extends SparkEngine {
     SparkSession spark = session(place.url());
     rows(spark, 0, 4).write().partitionBy("day").parquet(place.url());
     rows(spark, 4, 8).write().mode("append").partitionBy("day").parquet(place.storeUrl());
-    // Hadoop's cache holds a file system with the default interval.
-    spark.conf().set("fs.cadastre.impl.disable.cache", "true");
-    spark.conf().set("fs.cadastre.sync.interval", "0");
     rows(spark, 8, 9).write().mode("overwrite").partitionBy("day").parquet(place.url());
     return read(session(place.url()), place, BareStores.names(place.storeUrl()).toString());
+  }
+
+  /** The driver lists the table, and tasks list its partitions. Each append changes both. */
+  private List<String> scopes(Place place) {
+    SparkSession spark = session(place.url());
+    spark.conf().set("spark.sql.sources.useListFilesFileSystemList", "");
+    spark.conf().set("spark.sql.sources.parallelPartitionDiscovery.threshold", "1");
+    String first = UUID.randomUUID().toString();
+    List<String> counts = new ArrayList<>();
+    for (String scope : new String[] {first, first, UUID.randomUUID().toString(), null, null}) {
+      int days = counts.isEmpty() ? 4 : 5;
+      spark
+          .range(0, days, 1, 1)
+          .selectExpr("id", "if(id < 4, id, " + (4 + counts.size()) + ") AS day")
+          .write()
+          .mode("append")
+          .partitionBy("day")
+          .parquet(place.storeUrl());
+      spark.sparkContext().setLocalProperty("fs.cadastre.scope", scope);
+      counts.add(Long.toString(spark.read().parquet(place.url()).count()));
+    }
+    return counts;
   }
 
   private List<String> leaderKill(Place place) throws IOException {

@@ -78,7 +78,7 @@ public record ListScope(
     // The earlier request has compared a small directory whole, unless it has left it unloaded.
     SyncOptions options =
         token.getUnsynced() && wasSmall.getAsBoolean()
-            ? request.getSync().toBuilder().setIntervalMillis(-1).build()
+            ? request.getSync().toBuilder().setIntervalMillis(-1).clearScope().build()
             : request.getSync();
     return Optional.of(
         new Query(path, SyncDepth.CHILDREN, options)

@@ -100,6 +100,9 @@ public final class ReadIndexService {
         .flatMap(sample -> sample.others().stream())
         .limit(MAX_SAMPLED_PATHS)
         .forEach(path -> request.addReadPaths(path.toString()));
+    sync.readPaths().takeTotals().stream()
+        .limit(MAX_SAMPLED_PATHS)
+        .forEach(path -> request.addReadTotals(path.toString()));
   }
 
   /**
@@ -118,7 +121,8 @@ public final class ReadIndexService {
   }
 
   private void noteReadPaths(Leadership leadership, BarrierRequest request) {
-    if (request.getReadSubtreesCount() + request.getReadPathsCount() > 0) {
+    if (request.getReadSubtreesCount() + request.getReadPathsCount() + request.getReadTotalsCount()
+        > 0) {
       try (AppliedView view = leadership.view()) {
         request
             .getReadSubtreesList()
@@ -126,6 +130,9 @@ public final class ReadIndexService {
         request
             .getReadPathsList()
             .forEach(path -> sync.readPaths().add(view, NamespacePath.of(path), false));
+        request
+            .getReadTotalsList()
+            .forEach(path -> sync.readPaths().addTotals(view, NamespacePath.of(path)));
       }
     }
   }

@@ -31,11 +31,15 @@ import java.util.Optional;
  *   <li>an interval in the call, the nearest policy, the client's or the master's configuration
  *   <li>the load type NEVER, which implies -1
  *   <li>a schedule, which implies twice its period
- *   <li>store events, which imply -1
+ *   <li>store events, which imply -1. Those of HDFS keep a path exact, because a barrier can prove
+ *       that none is missing
  * </ol>
  *
  * A path that never expires relies on being notified of changes. So it is exact while its mount's
  * events are not working or a peer cluster is silent, unless the call itself has made the choice.
+ *
+ * <p>A call in a scope is exact, until the leader has replaced the scope by its age as the call's
+ * interval. So a follower, a change or any other code that knows no scopes takes the safe side.
  *
  * <p>Sends no request to a store. Thread-safe.
  */
@@ -58,6 +62,7 @@ public final class MountFreshness {
     LOAD_TYPE("the load type is NEVER"),
     SCHEDULE("twice the period of the schedule"),
     EVENTS("store events are working"),
+    BARRIER("one call to the NameNode proves that its events are complete"),
     UNPROVEN_EVENTS("store events have not reported a change yet"),
     FAILING_EVENTS("store events are failing"),
     SILENT_PEER("a peer cluster is out of contact");
@@ -123,6 +128,9 @@ public final class MountFreshness {
    */
   public Choice choice(
       AppliedView view, MountPoint mount, NamespacePath path, SyncOptions options) {
+    if (isScoped(options)) {
+      return new Choice(EXACT, Basis.INTERVAL);
+    }
     if (options.hasIntervalMillis()) {
       return new Choice(options.getIntervalMillis(), Basis.INTERVAL);
     }
@@ -139,11 +147,19 @@ public final class MountFreshness {
       if (!events.proven().contains(mount.mountId())) {
         return new Choice(EXACT, Basis.UNPROVEN_EVENTS);
       }
-      chosen = chosen.isExact() ? new Choice(UNLIMITED, Basis.EVENTS) : chosen;
+      if (chosen.isExact()) {
+        chosen =
+            mount.isHdfs() ? new Choice(EXACT, Basis.BARRIER) : new Choice(UNLIMITED, Basis.EVENTS);
+      }
     }
     return chosen.isExact() || staleMounts.of(mount.mountId()).isEmpty()
         ? chosen
         : new Choice(EXACT, Basis.SILENT_PEER);
+  }
+
+  /** Whether a call must show the store as of the start of its scope. */
+  public static boolean isScoped(SyncOptions options) {
+    return !options.getScope().isEmpty() && options.getLoadType() != LoadType.NEVER;
   }
 
   /** The choice that the settings make, whatever the state of events and peers. */

@@ -246,6 +246,11 @@ public final class MountedFileSystems implements AutoCloseable {
     SecretOptions.check(name, value, secretOptions);
   }
 
+  /** Counts a request that was not sent through a mount's own client. */
+  public void countSent(MountPoint mount, RequestCause cause) {
+    sent.accept(mount, cause);
+  }
+
   public int maxEventSources() {
     return settings.maxEventSources();
   }

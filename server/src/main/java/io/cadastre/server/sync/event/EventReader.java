@@ -16,6 +16,8 @@ import io.cadastre.server.state.mount.MountedFileSystems;
 import io.cadastre.server.state.mount.NameStates;
 import io.cadastre.server.state.mount.WebhookSecrets;
 import io.cadastre.server.sync.freshness.Freshness;
+import io.cadastre.server.sync.service.EventBarriers;
+import io.cadastre.server.sync.service.SharedBarrier;
 import io.cadastre.server.sync.service.SyncService;
 import io.cadastre.server.transaction.LeaderTask;
 import io.cadastre.server.transaction.Leadership;
@@ -63,7 +65,9 @@ final class EventReader implements LeaderTask, AutoCloseable {
   private final Counter missedChanges;
   private final Counter failures;
   private final MountedPlaces places;
+  private final EventBarriers barriers;
   private volatile StoreEvents events;
+  private volatile Optional<SharedBarrier> barrier = Optional.empty();
   private PutEventSource known;
   private String position;
   // Whether the last acknowledgment failed, so that the source's problem is not over yet.
@@ -84,6 +88,7 @@ final class EventReader implements LeaderTask, AutoCloseable {
     this.stores = stores;
     this.source = events.name();
     this.mounts = mounts;
+    this.barriers = sync.barriers();
     use(events);
     Freshness freshness = sync.freshness(leadership);
     this.places = new MountedPlaces(stores, freshness, mounts);
@@ -127,6 +132,8 @@ final class EventReader implements LeaderTask, AutoCloseable {
       if (!take(leadership, batch)) {
         return FIRST_RETRY_MILLIS;
       }
+      // Before the source lets any read pass this batch.
+      serveBarrier(known.getGapPending() ? List.of() : EventRows.mountIds(known));
       untaken = true;
       events.taken(batch, stores.deadline());
       untaken = false;
@@ -149,6 +156,11 @@ final class EventReader implements LeaderTask, AutoCloseable {
     List<NameStates> all = mounts.stream().map(NameStates::of).toList();
     opened.ignore(name -> all.stream().allMatch(names -> names.excludes(name)));
     events = opened;
+    barrier = opened.barrier().map(SharedBarrier::new);
+  }
+
+  private void serveBarrier(List<Long> mountIds) {
+    barrier.ifPresent(shared -> barriers.serve(shared, mountIds));
   }
 
   /** See {@link StoreEvents#push}. */
@@ -190,12 +202,17 @@ final class EventReader implements LeaderTask, AutoCloseable {
       return BACKOFF.millis(failed++);
     }
     // The cause may have been fixed by the next attempt, for example a secret in a file.
+    serveBarrier(List.of());
     events.close();
     stores.openEvents(mounts.get(0)).ifPresent(this::use);
     if (known != null) {
       String problem = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
       long now = leadership.clock().millis();
       PutEventSource.Builder next = named().setProblem(problem);
+      if (!EventRows.mountIds(known).containsAll(next.getMountIdsList())) {
+        // The next batch no longer sees that a mount has joined.
+        next.setGapPending(true);
+      }
       if (known.getProblem().isEmpty()) {
         next.setProblemMillis(now);
       }
@@ -272,6 +289,8 @@ final class EventReader implements LeaderTask, AutoCloseable {
     }
     missed.ifPresent(
         found -> changes.addAll(found.everything() ? places.everything() : found.changes()));
+    // The marks of a mount that joins the source can be older than the source's first event.
+    changes.addAll(places.rootsExcept(EventRows.mountIds(known)));
     batch
         .gap()
         .ifPresent(why -> next.setGaps(known.getGaps() + 1).setGapReason(why).setGapPending(true));
@@ -325,6 +344,7 @@ final class EventReader implements LeaderTask, AutoCloseable {
 
   @Override
   public void close() {
+    serveBarrier(List.of());
     audit.close();
     events.close();
     metrics.remove(MetricNames.EVENTS_BACKLOG, source);

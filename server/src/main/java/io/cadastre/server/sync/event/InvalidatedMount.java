@@ -7,6 +7,7 @@ import io.cadastre.core.time.Backoff;
 import io.cadastre.daemon.metrics.MetricNames;
 import io.cadastre.daemon.metrics.Metrics;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.apply.EventRows;
 import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.journal.store.SyncRow;
 import io.cadastre.server.sync.freshness.Backlog;
@@ -66,6 +67,7 @@ final class InvalidatedMount {
   private long handledNanos = System.nanoTime();
 
   private boolean loaded;
+  private long newTotals;
   private long resumeNanos = System.nanoTime();
   private int failures;
   private boolean probing;
@@ -175,6 +177,12 @@ final class InvalidatedMount {
       if (!loaded && backlog.marks().has(view, root, PutSyncMark.Depth.ALL)) {
         // Passes during the first load have left out what requires a completely loaded mount.
         loaded = true;
+        handledIndex = 0;
+      }
+      long totals = backlog.rules().readPaths().newTotals();
+      if (totals != newTotals && view.image(EventRows.TABLE).all().contains(mount.mountId())) {
+        // Earlier passes have left out what nobody read.
+        newTotals = totals;
         handledIndex = 0;
       }
     }

@@ -115,6 +115,14 @@ final class MountedPlaces {
     return everything;
   }
 
+  /** The roots of the mounts that name the source, except for these. */
+  List<StoreChanged> rootsExcept(List<Long> mountIds) {
+    return known.all().stream()
+        .filter(mount -> named.contains(mount.mountId()) && !mountIds.contains(mount.mountId()))
+        .map(mount -> InvalidationWriter.changed(roots.get(mount.path()), true))
+        .toList();
+  }
+
   /** Whether a journaled place is in the store of this source. */
   boolean isOfSource(StorePlace place) {
     return realms.containsValue(place.realm());

@@ -3,6 +3,8 @@ package io.cadastre.server.sync.freshness;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.apply.EventRows;
+import io.cadastre.journal.apply.FeedRows;
 import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.journal.store.SyncRow;
 import io.cadastre.server.state.cache.DirectoryState;
@@ -19,6 +21,10 @@ import java.util.Optional;
  * Finds the invalid paths that a background sync should compare. An invalid subtree is compared in
  * one run. That run lists everything, so it is only for subtrees that were loaded completely.
  * Thread-safe.
+ *
+ * <p>On a mount with events, a directory is compared only for a feed, or for a recent reader of its
+ * entries or totals. Otherwise it stays invalid until it is read, and one sync then covers all of
+ * its events.
  *
  * <p>Keys that a client has written under a lease are left to their first reader, so that such a
  * write costs no more requests than on the bare store. So are open uploads, and the directories
@@ -80,12 +86,23 @@ public record Backlog(SyncRules rules, Marks marks, KeyHistory keys, CreatedDire
             && marks.wasLoaded(view, target, mount.path(), SyncDepth.ALL)
             && marks.covering(view, target, mount.path(), SyncDepth.ALL).invalid()
                 == Marks.Invalid.ALL)) {
-      return Optional.of(new Finding(path, id, Need.SUBTREE, List.of()));
+      if (isWanted(view, mount, path) || (isNew && isWanted(view, mount, path.parent()))) {
+        return Optional.of(new Finding(path, id, Need.SUBTREE, List.of()));
+      }
+      return Optional.of(new Finding(path, id, Need.NOTHING, List.of()));
     }
     return Optional.of(
-        listed && hasInvalidEntries
+        listed && hasInvalidEntries && isWanted(view, mount, path)
             ? ofEntries(view, mount, target)
             : new Finding(path, id, Need.NOTHING, List.of()));
+  }
+
+  private boolean isWanted(AppliedView view, MountPoint mount, NamespacePath directory) {
+    return !view.image(EventRows.TABLE).all().contains(mount.mountId())
+        || rules.readPaths().wasRead(directory)
+        || FeedRows.all(view).stream()
+            .map(FeedRows::path)
+            .anyMatch(feed -> feed.isPrefixOf(directory) || directory.isPrefixOf(feed));
   }
 
   private Finding ofEntries(AppliedView view, MountPoint mount, Resolution directory) {

@@ -46,14 +46,18 @@ public final class DueAncestors {
    */
   public List<Ancestor> find(
       AppliedView view,
-      Way way,
+      Way inner,
       Freshness freshness,
       Predicate<MountPoint> mayHaveOwners,
       long nowMillis) {
     List<Ancestor> due = List.of();
-    int end = way.directories().size();
-    for (MountPoint mount = way.mount(); mount != null; mount = view.mounts().around(mount)) {
+    int end = inner.directories().size();
+    for (MountPoint mount = inner.mount(); mount != null; mount = view.mounts().around(mount)) {
       int top = mount.path().depth();
+      Way way =
+          mount.equals(inner.mount())
+              ? inner
+              : through(view, inner, Math.max(top, end - 1), freshness);
       Overrides above = Overrides.NONE;
       DirectoryState parent = null;
       for (int depth = top; depth < end && (depth > top || hasOwners(way, mount)); depth++) {
@@ -85,6 +89,13 @@ public final class DueAncestors {
       end = Math.min(end, top);
     }
     return due;
+  }
+
+  /** The cache of an inner mount must not keep a permission that an outer mount has lost. */
+  private static Way through(AppliedView view, Way way, int outerDepth, Freshness freshness) {
+    NamespacePath outer = way.path().ancestor(outerDepth);
+    long interval = freshness.rules().choices().permissionsMillis(view, outer, way.interval());
+    return new Way(way.mount(), way.path(), way.directories(), interval);
   }
 
   private boolean hasOwners(Way way, MountPoint mount) {

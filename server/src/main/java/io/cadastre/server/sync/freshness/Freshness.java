@@ -26,9 +26,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Decides whether a read is fresh, or which scopes are due and why. Every reader uses {@link
+ * Decides whether a read is fresh, or which parts are due and why. Every reader uses {@link
  * #check}, on the leader and on followers. A follower knows only journaled marks, so it may find a
- * due scope that the leader would not, but it never misses one. Sends no request to a store.
+ * due part that the leader would not, but it never misses one. Sends no request to a store.
  * Thread-safe.
  *
  * @param absent null if the paths that stores have reported absent must not be trusted
@@ -44,6 +44,11 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
     return new Freshness(rules, marks, null);
   }
 
+  /** See {@link SyncRules#caughtUpWith}. */
+  public Freshness caughtUpWith(Set<Long> mountIds) {
+    return mountIds.isEmpty() ? this : new Freshness(rules.caughtUpWith(mountIds), marks, absent);
+  }
+
   public Verdict check(AppliedView view, Query query, long nowMillis) {
     return check(view, query, nowMillis, Set.of());
   }
@@ -52,7 +57,7 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
    * Checks a read's own path, and the mounts, policies and uploads that it shows.
    *
    * @param nowMillis the cluster time at which the call began
-   * @param synced the scopes that this call has synced
+   * @param synced the parts that this call has synced
    */
   public Verdict check(AppliedView view, Query query, long nowMillis, Set<Query> synced) {
     Query top =
@@ -65,7 +70,7 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
                 true,
                 query.window(),
                 query.maxEntries());
-    Verdict own = checkScope(view, top, nowMillis, synced);
+    Verdict own = checkPart(view, top, nowMillis, synced);
     if (query.depth() == SyncDepth.SELF) {
       return own;
     }
@@ -73,11 +78,11 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
     if (query.depth() == SyncDepth.ALL) {
       for (MountPoint mount : view.mounts().mountsBelow(query.path())) {
         Query below = new Query(mount.path(), SyncDepth.ALL, query.options());
-        parts.add(checkScope(view, below, nowMillis, synced));
+        parts.add(checkPart(view, below, nowMillis, synced));
       }
     }
     for (Query holder : rules.mountHolders(view, query)) {
-      Verdict status = checkScope(view, holder, nowMillis, synced);
+      Verdict status = checkPart(view, holder, nowMillis, synced);
       parts.add(new Verdict(status.due(), true, "", null, List.of()));
     }
     List<Query> inner = rules.partsInside(view, query, file -> isChecked(view, file, nowMillis));
@@ -93,7 +98,7 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
     if (synced.contains(whole)
         || inner.contains(whole)
         || isListingCheaper(view, query, dueOnOwnMount)) {
-      parts.set(0, checkScope(view, whole, nowMillis, synced));
+      parts.set(0, checkPart(view, whole, nowMillis, synced));
       inside =
           checkAll(view, inner.stream().filter(onOwnMount.negate()).toList(), nowMillis, synced);
     }
@@ -127,9 +132,7 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
     return Verdict.of(
         parts.stream()
             .map(part ->
-                isEnclosed(view, part, synced)
-                    ? Verdict.FRESH
-                    : checkScope(view, part, now, synced))
+                isEnclosed(view, part, synced) ? Verdict.FRESH : checkPart(view, part, now, synced))
             .toList());
   }
 
@@ -161,7 +164,7 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
   }
 
   /** Checks one path by its own settings. */
-  private Verdict checkScope(AppliedView view, Query query, long now, Set<Query> synced) {
+  private Verdict checkPart(AppliedView view, Query query, long now, Set<Query> synced) {
     boolean compared = !synced.isEmpty() && synced.contains(query);
     Read read = compared ? null : rules.read(view, query).orElse(null);
     if (read == null) {

@@ -7,15 +7,17 @@ import io.cadastre.server.state.cache.DirectoryEntry;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.stream.IntStream;
 
 /**
  * A bounded sample of the paths that callers read on each mount with events. A path keeps its slot
  * until the sample is taken, so frequent paths are the most likely ones, and a read rarely writes.
- * Thread-safe.
+ * It also reports which directories were read recently. Thread-safe.
  */
 public final class ReadPaths {
   private static final int SLOTS = 256;
@@ -25,6 +27,10 @@ public final class ReadPaths {
 
   /** By mount id. The first half of the slots is for subtrees. */
   private final Map<Long, AtomicReferenceArray<NamespacePath>> mounts = new ConcurrentHashMap<>();
+
+  private final RecentReads recent = new RecentReads();
+  private final Set<NamespacePath> totals = ConcurrentHashMap.newKeySet();
+  private final AtomicLong newTotals = new AtomicLong();
 
   /** Entries of one directory share a slot, because one listing verifies them all. */
   void add(AppliedView view, Read read) {
@@ -47,6 +53,10 @@ public final class ReadPaths {
   }
 
   private void add(long mountId, NamespacePath path, boolean subtree, int hash) {
+    recent.add(path, subtree);
+    if (!path.isRoot()) {
+      recent.add(path.parent(), false);
+    }
     AtomicReferenceArray<NamespacePath> slots = mounts.get(mountId);
     if (slots == null) {
       slots = mounts.computeIfAbsent(mountId, id -> new AtomicReferenceArray<>(2 * SLOTS));
@@ -57,8 +67,37 @@ public final class ReadPaths {
     }
   }
 
+  /** Notes a read of totals that syncs nothing itself, and so relies on the background sync. */
+  public void addTotals(AppliedView view, NamespacePath path) {
+    boolean isNew = !recent.containsSubtree(path);
+    recent.add(path, true);
+    // An invalidation above the path is compared as a whole.
+    IntStream.range(0, path.depth()).forEach(depth -> recent.add(path.ancestor(depth), false));
+    newTotals.addAndGet(isNew ? 1 : 0);
+    if (totals.size() < SLOTS && !view.image(EventRows.TABLE).all().isEmpty()) {
+      totals.add(path);
+    }
+  }
+
+  /** Returns the paths of {@link #addTotals} since the last call. */
+  public List<NamespacePath> takeTotals() {
+    List<NamespacePath> taken = List.copyOf(totals);
+    taken.forEach(totals::remove);
+    return taken;
+  }
+
+  /** Changes when the background sync may have left out what some totals now need. */
+  public long newTotals() {
+    return newTotals.get();
+  }
+
+  /** See {@link RecentReads#contains}. */
+  boolean wasRead(NamespacePath directory) {
+    return recent.contains(directory);
+  }
+
   public boolean isEmpty() {
-    return mounts.isEmpty();
+    return mounts.isEmpty() && totals.isEmpty();
   }
 
   /** Returns the samples by mount id, and starts new ones. */

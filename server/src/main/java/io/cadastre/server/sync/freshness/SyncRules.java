@@ -13,6 +13,7 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.state.admission.User;
 import io.cadastre.server.state.cache.DirectoryEntry;
 import io.cadastre.server.state.mount.MountFreshness;
+import io.cadastre.server.state.mount.MountFreshness.Basis;
 import io.cadastre.server.state.mount.StaleMounts;
 import io.cadastre.server.sync.table.TableRule;
 import io.cadastre.server.transaction.access.Caller;
@@ -44,7 +45,8 @@ public final class SyncRules {
   private final TableRule tables;
   private final StaleMounts staleMounts;
   private final MountFreshness choices;
-  private final ReadPaths readPaths = new ReadPaths();
+  private final ReadPaths readPaths;
+  private final Set<Long> caughtUp;
 
   public SyncRules(Configuration configuration, PathResolver resolver, StaleMounts staleMounts) {
     this.resolver = resolver;
@@ -52,6 +54,26 @@ public final class SyncRules {
     this.tables = new TableRule(resolver.facts());
     this.staleMounts = staleMounts;
     this.choices = new MountFreshness(configuration, staleMounts);
+    this.readPaths = new ReadPaths();
+    this.caughtUp = Set.of();
+  }
+
+  private SyncRules(SyncRules rules, Set<Long> caughtUp) {
+    this.resolver = rules.resolver;
+    this.system = rules.system;
+    this.tables = rules.tables;
+    this.staleMounts = rules.staleMounts;
+    this.choices = rules.choices;
+    this.readPaths = rules.readPaths;
+    this.caughtUp = caughtUp;
+  }
+
+  /**
+   * The rules for one read that has passed the barriers of these mounts. Everything that has
+   * changed there is invalid by now, so a mark of any age is exact.
+   */
+  SyncRules caughtUpWith(Set<Long> mountIds) {
+    return new SyncRules(this, mountIds);
   }
 
   public MountFreshness choices() {
@@ -121,7 +143,7 @@ public final class SyncRules {
       SyncDepth depth,
       SyncOptions given) {
     SyncOptions options = WriteLeases.isHeld(view, path) ? WriteLeases.due(given) : given;
-    long interval = choices.choice(view, mount.mount(), path, options).intervalMillis();
+    long interval = interval(view, mount.mount(), path, options);
     LoadType type = choices.loadType(view, mount.mount(), path, options);
     return new Read(mount, path, target, depth, options, interval, type);
   }
@@ -224,11 +246,11 @@ public final class SyncRules {
     return loadType(view, path, options) == LoadType.NEVER && interval(view, path, options) < 0;
   }
 
-  /** Whether a path and all policies below it are exact. */
+  /** Whether every read of a path, and of all policies below it, compares it with the store. */
   public boolean isAllExact(AppliedView view, NamespacePath path) {
-    return choices.choice(view, path).isExact()
-        && view.policies().under(path).keySet().stream()
-            .allMatch(below -> choices.choice(view, below).isExact());
+    return Stream.concat(Stream.of(path), view.policies().under(path).keySet().stream())
+        .map(each -> choices.choice(view, each))
+        .allMatch(choice -> choice.isExact() && choice.basis() != Basis.BARRIER);
   }
 
   /** Whether a subtree's mark can be older than its interval although nothing in it is due. */
@@ -293,7 +315,16 @@ public final class SyncRules {
   }
 
   public long interval(AppliedView view, NamespacePath path, SyncOptions options) {
-    return choices.choice(view, path, options).intervalMillis();
+    MountPoint mount = view.mounts().resolve(path).map(MountResolution::mount).orElse(null);
+    return interval(view, mount, path, options);
+  }
+
+  private long interval(
+      AppliedView view, MountPoint mount, NamespacePath path, SyncOptions options) {
+    MountFreshness.Choice choice = choices.choice(view, mount, path, options);
+    return choice.basis() == Basis.BARRIER && caughtUp.contains(mount.mountId())
+        ? MountFreshness.UNLIMITED
+        : choice.intervalMillis();
   }
 
   public LoadType loadType(AppliedView view, NamespacePath path, SyncOptions options) {

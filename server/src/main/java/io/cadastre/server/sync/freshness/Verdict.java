@@ -5,7 +5,7 @@ import io.cadastre.server.transaction.access.Resolution;
 import java.util.List;
 
 /**
- * Whether a read is fresh, or which scopes are due.
+ * Whether a read is fresh, or which parts are due.
  *
  * @param due the syncs to run before the read is checked again; empty if it is fresh
  * @param loaded whether everything that the read shows was loaded once
@@ -18,7 +18,7 @@ public record Verdict(
   /** The verdict on a path that is on no mount. */
   public static final Verdict FRESH = answer("", List.of());
 
-  /** Why a scope is due. */
+  /** Why a part is due. */
   public enum Reason {
     UPLOAD,
     EVERY_ACCESS,
@@ -29,7 +29,7 @@ public record Verdict(
     LOAD
   }
 
-  /** One scope that is due: the path of the read, or a mount, policy or upload below it. */
+  /** One part that is due: the path of the read, or a mount, policy or upload below it. */
   public record Due(Query query, Read read, Reason reason) {}
 
   /** What the check found at a path. A read reuses it in a view with the same state index. */

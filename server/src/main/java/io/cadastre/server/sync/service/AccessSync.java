@@ -6,6 +6,7 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.state.admission.User;
+import io.cadastre.server.state.mount.MountFreshness;
 import io.cadastre.server.sync.freshness.Demand;
 import io.cadastre.server.sync.freshness.DueAncestors.Ancestor;
 import io.cadastre.server.sync.freshness.Freshness;
@@ -48,7 +49,11 @@ import java.util.function.Supplier;
  * is due, and asks again until nothing is. Its steps run one after the other, and never block.
  */
 final class AccessSync implements Awaited {
-  /** What all accesses share. */
+  /**
+   * What all accesses share.
+   *
+   * @param caughtUp the mounts whose barriers the call has passed
+   */
   record Parts(
       SyncMemory memory,
       SyncQueue queue,
@@ -56,7 +61,28 @@ final class AccessSync implements Awaited {
       ReadAhead readAhead,
       StoreWaiters waiters,
       PaidLoads paid,
-      int concurrency) {}
+      Scopes scopes,
+      EventBarriers barriers,
+      Set<Long> caughtUp,
+      int concurrency) {
+    Parts caughtUpWith(Set<Long> mountIds) {
+      return new Parts(
+          memory,
+          queue,
+          ancestors,
+          readAhead,
+          waiters,
+          paid,
+          scopes,
+          barriers,
+          Set.copyOf(mountIds),
+          concurrency);
+    }
+
+    Freshness freshness(Leadership leadership) {
+      return memory.freshness(leadership).caughtUpWith(caughtUp);
+    }
+  }
 
   /** How long a listing waits for the permissions of a mount point that it only shows. */
   private static final long MOUNT_POINT_WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -65,6 +91,11 @@ final class AccessSync implements Awaited {
   private final Leadership leadership;
   private final User user;
   private Query query;
+
+  /** The caller's options, and the same with an interval in place of a scope. */
+  private final SyncOptions requested;
+
+  private final SyncOptions resolved;
   private volatile SharedRuns.Wait wait;
   private final Freshness freshness;
 
@@ -73,7 +104,7 @@ final class AccessSync implements Awaited {
   private boolean readsAhead;
   private ReadAhead.Waited waited = ReadAhead.Waited.NOTHING;
 
-  /** The scopes that were synced. */
+  /** The queries that were synced. */
   private Map<Query, Verdict> results = Map.of();
 
   private String staleAncestors = "";
@@ -93,9 +124,12 @@ final class AccessSync implements Awaited {
     this.parts = parts;
     this.leadership = leadership;
     this.user = user;
-    this.query = query;
     this.wait = new SharedRuns.Wait(leadership.clock().millis(), untilNanos);
-    Freshness cached = parts.memory().freshness(leadership);
+    this.requested = query.options();
+    this.query =
+        change ? query : parts.scopes().resolve(leadership, user, query, wait.sinceMillis());
+    this.resolved = this.query.options();
+    Freshness cached = parts.freshness(leadership);
     this.freshness = change ? cached.withoutAbsentPaths() : cached;
     this.origin = change ? How.Origin.CHANGE : How.Origin.ACCESS;
     this.checksAncestors = !change;
@@ -177,12 +211,12 @@ final class AccessSync implements Awaited {
         continue;
       }
       try {
-        Query scope = due.get(i).query();
+        Query part = due.get(i).query();
         Verdict result = ended.get(i).join();
         // The coverage of an upload's key says nothing about a listing.
         results.put(
-            scope,
-            scope.depth() == query.depth()
+            part,
+            part.depth() == query.depth()
                 ? result
                 : Verdict.answer(result.staleReason(), List.of()));
       } catch (CompletionException e) {
@@ -200,7 +234,7 @@ final class AccessSync implements Awaited {
     }
   }
 
-  /** Starts or joins the run for one scope. */
+  /** Starts or joins the run for one due query. */
   private CompletableFuture<Verdict> sync(Due due) {
     Read read = due.read();
     // In a recursive run, the options decide for each directory whether it is fresh enough.
@@ -215,7 +249,7 @@ final class AccessSync implements Awaited {
             read.mount().mount().mountId(),
             read.path(),
             read.depth(),
-            options.build(),
+            forSharing(options, read.mount().mount()),
             due.query().window(),
             due.query().maxEntries());
     awaited.add(key);
@@ -243,6 +277,25 @@ final class AccessSync implements Awaited {
         ? result.completeOnTimeout(
             late(read.mount().mount()), MOUNT_POINT_WAIT_NANOS, TimeUnit.NANOSECONDS)
         : result;
+  }
+
+  /**
+   * Equal for the calls that accept the same marks. Those of one scope do, although their intervals
+   * differ. A call that has passed a barrier accepts more than one that has not.
+   */
+  private SyncOptions forSharing(SyncOptions.Builder options, MountPoint mount) {
+    if (parts.caughtUp().contains(mount.mountId())) {
+      options.setDefaultIntervalMillis(MountFreshness.UNLIMITED);
+    }
+    long age = resolved.getIntervalMillis();
+    if (MountFreshness.isScoped(requested)
+        && !MountFreshness.isScoped(resolved)
+        && age > 0
+        && age != requested.getIntervalMillis()
+        && age == options.getIntervalMillis()) {
+      options.clearIntervalMillis().setScope(user.name() + "/" + requested.getScope());
+    }
+    return options.build();
   }
 
   private SyncRequest request(Due due, SharedRuns.Wait callers) {
@@ -284,8 +337,8 @@ final class AccessSync implements Awaited {
    * gets one before its deadline, whatever the store does.
    */
   private CompletableFuture<Verdict> ask(
-      MountPoint mount, Query scope, Supplier<CompletableFuture<Verdict>> request) {
-    boolean allowStale = scope.options().getAllowStale();
+      MountPoint mount, Query part, Supplier<CompletableFuture<Verdict>> request) {
+    boolean allowStale = part.options().getAllowStale();
     try {
       parts.queue().admit();
     } catch (MetadataException e) {
@@ -327,8 +380,8 @@ final class AccessSync implements Awaited {
             .allMatch(failure -> failure.getPath().length() > top.length());
   }
 
-  private String staleReason(SyncProgress progress, Query scope) {
-    if (progress.isBlocked() && !scope.options().getAllowStale() && !skipsRefused(progress)) {
+  private String staleReason(SyncProgress progress, Query part) {
+    if (progress.isBlocked() && !part.options().getAllowStale() && !skipsRefused(progress)) {
       ErrorCode code = progress.blockedCode();
       String cause =
           code == ErrorCode.STORE_REFUSED

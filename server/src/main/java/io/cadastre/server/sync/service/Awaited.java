@@ -17,6 +17,14 @@ interface Awaited {
 
   static Awaited ofRead(
       AccessSync.Parts parts, Leadership leadership, User user, Query query, long untilNanos) {
+    return parts.barriers().isEmpty()
+        ? of(parts, leadership, user, query, untilNanos)
+        : new BarrierSync(parts, leadership, user, query, untilNanos);
+  }
+
+  /** Like {@link #ofRead}, without passing a barrier. */
+  static Awaited of(
+      AccessSync.Parts parts, Leadership leadership, User user, Query query, long untilNanos) {
     return query.pattern() == null
         ? new AccessSync(parts, leadership, user, query, untilNanos, false)
         : new PatternSync(parts, leadership, user, query, untilNanos);

@@ -8,6 +8,7 @@ import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.state.admission.User;
+import io.cadastre.server.state.mount.MountFreshness;
 import io.cadastre.server.sync.freshness.Freshness;
 import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.SyncDepth;
@@ -131,7 +132,16 @@ public final class KeySyncs {
   }
 
   /** Joining a running sync is safe, because the next attempt checks the marks again. */
-  private CompletableFuture<Boolean> sync(Leadership leadership, User user, Query query) {
+  private CompletableFuture<Boolean> sync(Leadership leadership, User user, Query asked) {
+    // The check of the marks treats a scoped call as exact.
+    Query query =
+        MountFreshness.isScoped(asked.options())
+            ? asked.withOptions(
+                asked.options().toBuilder()
+                    .clearScope()
+                    .setIntervalMillis(MountFreshness.EXACT)
+                    .build())
+            : asked;
     long deadline =
         query.depth() == SyncDepth.ALL
             ? System.nanoTime() + MAX_SMALL_SUBTREE_NANOS

@@ -80,10 +80,24 @@ final class PatternSync implements Awaited {
     this.parts = parts;
     this.leadership = leadership;
     this.user = user;
-    this.whole = whole;
     this.untilNanos = untilNanos;
-    this.freshness = parts.memory().freshness(leadership);
+    this.freshness = parts.freshness(leadership);
     this.rules = freshness.rules();
+    this.whole = MountFreshness.isScoped(whole.options()) ? inScope(whole) : whole;
+  }
+
+  /**
+   * The flat listings of an exact read are the cheapest way to sync a pattern. So a scope's age
+   * applies to the whole pattern only if it leaves nothing due.
+   */
+  private Query inScope(Query query) {
+    long now = leadership.clock().millis();
+    Query aged = parts.scopes().resolve(leadership, user, query, now);
+    try (AppliedView view = leadership.view()) {
+      return PatternStep.all(view, rules, aged, step -> freshness.check(view, step, now).isFresh())
+          ? aged
+          : query;
+    }
   }
 
   @Override
@@ -155,7 +169,10 @@ final class PatternSync implements Awaited {
   /** The same read at any age; empty if it needs no sync. */
   private Optional<Query> unloaded(AppliedView view, Query query) {
     SyncOptions.Builder options =
-        query.options().toBuilder().setIntervalMillis(MountFreshness.UNLIMITED).clearFreshTables();
+        query.options().toBuilder()
+            .setIntervalMillis(MountFreshness.UNLIMITED)
+            .clearFreshTables()
+            .clearScope();
     if (rules.loadType(view, query.path(), query.options()) == LoadType.ALWAYS) {
       options.setLoadType(LoadType.ONCE);
     }

@@ -100,8 +100,7 @@ record StalePlans(Leadership leadership, Freshness freshness, User user, Query q
    * file is closed.
    */
   private boolean mayBeOpen(MountPoint mount) {
-    return mount.storeUri().startsWith("hdfs:")
-        && !(query.options().getReadsSplit() && isRefresh(query.options()));
+    return mount.isHdfs() && !(query.options().getReadsSplit() && isRefresh(query.options()));
   }
 
   private CompletableFuture<Void> outdateTable(Read before) {

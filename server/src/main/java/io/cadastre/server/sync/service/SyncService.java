@@ -35,6 +35,7 @@ import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.access.PathResolver;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -89,6 +90,9 @@ public final class SyncService {
             readAhead,
             new StoreWaiters(waiters),
             paid,
+            new Scopes(configuration.get(ConfigKeys.SYNC_SCOPE_MAX_AGE)),
+            new EventBarriers(stores),
+            Set.of(),
             settings.concurrency());
     this.waiting = new WaitingReads(access);
     this.loads = new Loads(queue, memory, settings);
@@ -109,6 +113,10 @@ public final class SyncService {
 
   public MountFreshness choices() {
     return memory.rules().choices();
+  }
+
+  public EventBarriers barriers() {
+    return access.barriers();
   }
 
   public ReadPaths readPaths() {
@@ -180,6 +188,16 @@ public final class SyncService {
    *     result
    */
   public CompletableFuture<Verdict> beforeRead(
+      Leadership leadership, User user, Query query, long deadlineNanos) {
+    return MountFreshness.isScoped(query.options())
+        ? access
+            .scopes()
+            .enter(leadership, user, query.options())
+            .thenCompose(unused -> await(leadership, user, query, deadlineNanos))
+        : await(leadership, user, query, deadlineNanos);
+  }
+
+  private CompletableFuture<Verdict> await(
       Leadership leadership, User user, Query query, long deadlineNanos) {
     return StalePlans.concern(query)
         ? new StalePlans(leadership, freshness(leadership), user, query)

@@ -31,7 +31,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Syncs the next due directories when callers list neighbors, as a query does with the partitions
  * of a table. It only writes marks earlier: whether a read is fresh is decided as always. So it
- * needs a positive sync interval. Thread-safe; used on the leader.
+ * needs a scope or a positive sync interval. Thread-safe; used on the leader.
  */
 public final class ReadAhead {
   private static final int MAX_WALKS = 256;

@@ -69,6 +69,8 @@ class EventCostTest {
                 .anyMatch(mount -> mount.getEvents().getGapMillis() > 0));
     client.loadMetadata(
         "/m", LoadOptions.DEFAULT.withRecursive(true).withForce(true), progress -> {});
+    // The background sync follows only what callers read.
+    client.count("/m");
     rewrite(1);
   }
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.codahale.metrics.Counter;
+import io.cadastre.client.CountOptions;
+import io.cadastre.client.FeedOptions;
 import io.cadastre.client.ListOptions;
 import io.cadastre.client.ListStream;
 import io.cadastre.client.LoadOptions;
@@ -47,7 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The leader compares what events have invalidated, without any reader. */
+/** The leader compares what events have invalidated, before the next read needs it. */
 class InvalidatedPathsTest {
   private static final String RATE = "cadastre.master.metadata.sync.invalidated.rate";
   private static final LoadOptions ALL = LoadOptions.DEFAULT.withRecursive(true).withForce(true);
@@ -89,7 +91,13 @@ class InvalidatedPathsTest {
   private void startLoaded() {
     start();
     client.loadMetadata("/m", ALL, progress -> {});
+    readTotals("/m");
     watch();
+  }
+
+  /** Syncs nothing itself. */
+  private void readTotals(String path) {
+    master.client().count(path, CountOptions.DEFAULT.withSkipSync(true));
   }
 
   private void watch() {
@@ -305,6 +313,7 @@ class InvalidatedPathsTest {
   @ValueSource(booleans = {false, true})
   void aFirstLoadWithoutForceIsNotRepeated(boolean inBackground) {
     start();
+    readTotals("/m");
     watch();
     LoadOptions plain = LoadOptions.DEFAULT.withRecursive(true);
     if (inBackground) {
@@ -328,6 +337,37 @@ class InvalidatedPathsTest {
     write("y/new");
     awaitAPass();
     assertThat(asked).allMatch(request -> request.contains(" z"));
+  }
+
+  @Test
+  void onlyAFeedATotalOrARecentReaderMakesAChangeWorthALookup() {
+    start();
+    client.loadMetadata("/m", ALL, progress -> {});
+    client.feeds().create("/m/y", FeedOptions.DEFAULT);
+    client.getStatus("/m/z/file");
+    watch();
+
+    List.of("a/b/unread", "a/unread", "y/new", "z/new").forEach(this::write);
+    await().until(() -> isKnown("y/new") && isKnown("z/new"));
+    write("z/later");
+    await().until(() -> isKnown("z/later"));
+    assertThat(asked).noneMatch(request -> request.contains(" a"));
+
+    assertThat(client.exists("/m/a/unread").value()).isTrue();
+    readTotals("/m/a/b");
+    await().until(() -> isKnown("a/b/unread"));
+  }
+
+  @Test
+  void totalsCatchUpWithAGapAboveThem() {
+    start();
+    client.loadMetadata("/m", ALL, progress -> {});
+    readTotals("/m/a/b");
+    store.write("a/b/new", 1);
+
+    store.events().changed("", Scope.SUBTREE);
+
+    await().until(() -> isKnown("a/b/new"));
   }
 
   @Test
@@ -368,6 +408,7 @@ class InvalidatedPathsTest {
     master.stop();
     long begin = System.nanoTime();
     master.with(RATE, "2").start();
+    readTotals("/m");
     await().until(() -> paths.stream().allMatch(this::isKnown));
     assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThan(Duration.ofMillis(2_500));
   }
@@ -379,6 +420,7 @@ class InvalidatedPathsTest {
     write("a/new");
     setInactive(true);
     master.with(RATE, "1000").restart();
+    readTotals("/m");
     await().until(() -> master.leadership() != null);
     await().during(Duration.ofMillis(1_200)).until(asked::isEmpty);
     setInactive(false);

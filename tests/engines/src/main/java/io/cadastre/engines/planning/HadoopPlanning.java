@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -20,38 +21,50 @@ import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.LocatedFileStatus;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.RemoteIterator;
+import org.apache.hadoop.io.IOUtils;
 
 /**
  * A client of {@code bench/planning.py}, which describes its input and output. The arguments are
  * the lake's URI, and the address of the master or the bucket.
  */
 class HadoopPlanning {
-  private static final int CALLERS = 64;
+  private static final String SCOPE = "scope";
 
   public static void main(String[] arguments) throws Exception {
-    Map<String, FileSystem> byInterval = new HashMap<>();
-    ExecutorService callers = Executors.newFixedThreadPool(CALLERS);
+    Map<String, FileSystem> byFreshness = new HashMap<>();
+    ExecutorService callers = null;
     BufferedReader plans = new BufferedReader(new InputStreamReader(System.in, UTF_8));
     try {
       System.out.println("ready");
       for (String line = plans.readLine(); line != null; line = plans.readLine()) {
         String[] words = line.split(" ");
-        if (!byInterval.containsKey(words[2])) {
+        if (callers == null) {
+          callers = Executors.newFixedThreadPool(Integer.parseInt(words[3]));
+        }
+        if (words[2].equals(SCOPE) || !byFreshness.containsKey(words[2])) {
           Configuration configuration = configuration(arguments[1], words[2]);
-          byInterval.put(words[2], FileSystem.newInstance(URI.create(arguments[0]), configuration));
+          IOUtils.closeStream(
+              byFreshness.put(
+                  words[2], FileSystem.newInstance(URI.create(arguments[0]), configuration)));
         }
         Path table = new Path(arguments[0], words[1]);
-        System.out.println(plan(byInterval.get(words[2]), words[0], table, callers));
+        System.out.println(plan(byFreshness.get(words[2]), words[0], table, callers));
       }
     } finally {
-      callers.shutdownNow();
+      if (callers != null) {
+        callers.shutdownNow();
+      }
     }
   }
 
-  private static Configuration configuration(String address, String intervalMillis) {
+  private static Configuration configuration(String address, String freshness) {
     Configuration configuration = new Configuration();
     configuration.set("fs.cadastre.masters", address);
-    configuration.set("fs.cadastre.sync.interval", intervalMillis + "ms");
+    if (freshness.equals(SCOPE)) {
+      configuration.set("fs.cadastre.scope", UUID.randomUUID().toString());
+    } else {
+      configuration.set("fs.cadastre.sync.interval", freshness + "ms");
+    }
     configuration.set("fs.s3a.endpoint", "http://" + address);
     configuration.set("fs.s3a.endpoint.region", "us-east-1");
     configuration.set("fs.s3a.path.style.access", "true");

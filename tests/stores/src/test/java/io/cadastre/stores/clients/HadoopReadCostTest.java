@@ -34,6 +34,7 @@ class HadoopReadCostTest {
   private static final int PARTITIONS = 20;
   private static final int FILES_PER_PARTITION = 2;
   private static final String LAZY = "fs.cadastre.open.lazy";
+  private static final String SCOPE = "fs.cadastre.scope";
 
   private static final List<MemoryBucket.Request> REQUESTS = new CopyOnWriteArrayList<>();
   private static Lake lake;
@@ -174,6 +175,28 @@ class HadoopReadCostTest {
       System.out.printf("FIGURE %s, %s: %d, s3a %d%n", job, state, ours.requests, bare.requests);
       assertThat(ours.read).as(state).isNotEmpty().isEqualTo(bare.read);
       assertThat(ours.requests).as(state).isLessThanOrEqualTo(bare.requests * 11 / 10 + 5);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aJobInAScopeShowsTheRewrittenTableAndRepeatsNoLookup(Job job) throws Exception {
+    cost(job, "cadastre:///m/", "");
+    lake.bucket.contents(table).forEach((key, old) -> lake.bucket.write(key, old + " more"));
+    lake.bucket.write(table + "/day=0/new", "new rows");
+    Cost bare = cost(job, "s3a://bucket/", "");
+    lake.configuration.set(SCOPE, table);
+    try {
+      Cost first = cost(job, "cadastre:///m/", "");
+      Cost repeated = cost(job, "cadastre:///m/", "");
+
+      assertThat(first.read).isEqualTo(bare.read);
+      assertThat(first.requests).isLessThanOrEqualTo(bare.requests * 11 / 10 + 5);
+      assertThat(repeated.read).isEqualTo(bare.read);
+      // The log of Spark's file sink stays exact.
+      assertThat(repeated.ofMaster).isEqualTo(job == Job.SPARK_PARQUET ? 1 : 0);
+    } finally {
+      lake.configuration.unset(SCOPE);
     }
   }
 

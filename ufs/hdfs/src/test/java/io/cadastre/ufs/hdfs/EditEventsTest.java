@@ -45,7 +45,7 @@ class EditEventsTest {
       Batch full = events.next(begin, 1_000, soon());
       assertThat(events.backlog()).hasValue(200);
       Batch rest = events.next(full.position(), 1_000, soon());
-      assertThat(rest.changes()).hasSize(200);
+      assertThat(rest.changes()).hasSize(201);
       assertThat(events.backlog()).hasValue(0);
 
       cluster.files().mkdirs(new Path("/data/paused"));
@@ -91,7 +91,7 @@ class EditEventsTest {
         assertThat(trimmed.gap().orElseThrow())
             .startsWith("the NameNode no longer has the edits from transaction ");
         assertThat(told(events.next(trimmed.position(), 100, soon())))
-            .containsExactly("ENTRY /data/late");
+            .containsExactly("ENTRY /data/late", "ENTRY /data");
       }
       assertPausesOnlyWithoutABacklog(cluster);
       try (StoreEvents events = open(cluster, Map.of(HdfsSettings.USER, "somebody"))) {

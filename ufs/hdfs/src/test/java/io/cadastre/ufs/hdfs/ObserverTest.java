@@ -58,9 +58,8 @@ class ObserverTest {
       String position = events.next("", 10, deadline).position();
       cluster.getFileSystem(0).mkdirs(new org.apache.hadoop.fs.Path("/e"));
       assertThat(events.next(position, 10, deadline).changes())
-          .singleElement()
-          .asString()
-          .contains("/e");
+          .extracting(change -> change.place().path())
+          .containsExactly("e", "");
     }
   }
 

@@ -1,7 +1,9 @@
 package io.cadastre.ufs.decorate;
 
+import io.cadastre.ufs.spi.EventBarrier;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StoreEvents;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -51,6 +53,28 @@ public final class ContextLoaderEvents implements StoreEvents {
   @Override
   public OptionalLong backlog() {
     return ContextLoader.within(loader, events::backlog);
+  }
+
+  @Override
+  public Optional<EventBarrier> barrier() {
+    return events.barrier().map(own -> new Barrier(own, loader));
+  }
+
+  private record Barrier(EventBarrier own, ClassLoader loader) implements EventBarrier {
+    @Override
+    public long newest() {
+      return ContextLoader.within(loader, own::newest);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> reach(long position, Duration timeout) {
+      return own.reach(position, timeout);
+    }
+
+    @Override
+    public Optional<List<String>> unreported(String path, int max) {
+      return own.unreported(path, max);
+    }
   }
 
   @Override

@@ -117,6 +117,11 @@ public interface StoreEvents extends AutoCloseable {
     return OptionalLong.empty();
   }
 
+  /** Empty unless the source can prove that it has delivered every change. No I/O. */
+  default Optional<EventBarrier> barrier() {
+    return Optional.empty();
+  }
+
   /** Whether further events were already waiting after the last {@link #next}. No I/O. */
   default boolean hasMore() {
     return false;

@@ -15,6 +15,7 @@ import java.util.Locale;
 /** The fields that every read has: its sync options, its consistency and its timeout. */
 public final class ReadFields {
   private static final String INTERVAL = "syncInterval";
+  private static final String SCOPE = "scope";
   private static final String LOAD_TYPE = "loadType";
   private static final String ALLOW_STALE = "allowStale";
   private static final String LEVEL = "readLevel";
@@ -28,6 +29,11 @@ public final class ReadFields {
                   "Syncs first if the last comparison with the store is older than this."
                       + " 0 always syncs; -1 sets no limit.")
               .alsoNamed("sync-interval"),
+          optional(
+              SCOPE,
+              Field.Type.TEXT,
+              "A new id for each job, such as a UUID. Its reads show the store as of the first one"
+                  + " or later."),
           optional(
                   LOAD_TYPE,
                   Field.Type.TEXT,
@@ -59,6 +65,7 @@ public final class ReadFields {
     Arguments arguments = exchange.arguments();
     SyncOptions.Builder sync = SyncHeaders.of(exchange).setAllowStale(arguments.flag(ALLOW_STALE));
     arguments.millis(INTERVAL).ifPresent(sync::setIntervalMillis);
+    sync.setScope(arguments.text(SCOPE));
     String type = arguments.text(LOAD_TYPE).toUpperCase(Locale.ROOT);
     if (!type.isEmpty()) {
       if (!type.matches("NEVER|ONCE|ALWAYS")) {

@@ -1,4 +1,4 @@
-# Updates the copy of a backup repository; see docs/operating/backup-copy.md.
+# Updates the copy of a backup repository; see docs/operating/backup.md#keep-a-copy.
 # The chart does not include this job, because the masters' namespace must not hold the copy's credentials.
 apiVersion: batch/v1
 kind: CronJob

@@ -75,7 +75,7 @@ final class HeapWatch {
             watch.awaitExhaustion();
             fatal.halt(
                 "Its heap is exhausted, and it spends most of its time collecting garbage. Restart"
-                    + " it with a larger heap; see docs/operating/memory.md",
+                    + " it with a larger heap; see docs/operating/sizing.md#memory-budget",
                 null);
           };
       Threads.vital("heap-watch", task, fatal::halt).start();

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>A seed has 15 commands, on a disk or in a bucket. Each store is mounted twice, and has links,
  * owners and ACLs if it can. At a random request to the store, the request fails, its response is
  * lost, the command is interrupted, or another program writes. The tree must match that of
- * coreutils, except for the differences in docs/concepts/copies.md.
+ * coreutils, except for the differences in docs/concepts/semantics.md.
  */
 class CommandsDifferentialTest {
   private static final String STORE = System.getProperty("cadastre.commands.store", "");

@@ -16,7 +16,7 @@ public enum EntryField {
       "childCount",
       Form.DIRECTORY_NUMBER,
       FileStatus.CHILD_COUNT_FIELD_NUMBER,
-      "The number of loaded children of a directory; null for other types. On an exact mount it is null too, unless the listing is recursive or has totals."),
+      "The number of children of a directory; null for other types. It is also null on an exact mount and where the directory may not be loaded, unless the listing is recursive or has totals."),
   OWNER("owner", Form.TEXT, FileStatus.OWNER_FIELD_NUMBER, "The owning user."),
   GROUP("group", Form.TEXT, FileStatus.GROUP_FIELD_NUMBER, "The owning group."),
   MODE(

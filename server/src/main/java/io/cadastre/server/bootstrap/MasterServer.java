@@ -370,6 +370,7 @@ public final class MasterServer implements AutoCloseable {
         syncs,
         balances,
         peers,
+        fitness,
         executors,
         metrics);
   }

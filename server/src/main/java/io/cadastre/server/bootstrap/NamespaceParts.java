@@ -5,6 +5,7 @@ import io.cadastre.core.config.Configuration;
 import io.cadastre.core.time.TimeSource;
 import io.cadastre.daemon.metrics.Metrics;
 import io.cadastre.server.api.rpc.TopLinks;
+import io.cadastre.server.cluster.fitness.Fitness;
 import io.cadastre.server.cluster.quorum.MasterRole;
 import io.cadastre.server.namespace.FeedReads;
 import io.cadastre.server.namespace.FollowerChecks;
@@ -17,6 +18,7 @@ import io.cadastre.server.namespace.balance.ServedReads;
 import io.cadastre.server.namespace.feed.FeedWaiters;
 import io.cadastre.server.namespace.listing.ListService;
 import io.cadastre.server.namespace.listing.ListViews;
+import io.cadastre.server.namespace.listing.LoadedSubtrees;
 import io.cadastre.server.namespace.operation.OperationFactory;
 import io.cadastre.server.namespace.replica.ReplicaReads;
 import io.cadastre.server.state.admission.Admission;
@@ -38,6 +40,7 @@ record NamespaceParts(
       SyncParts syncs,
       BalanceParts balances,
       TopLinks peers,
+      Fitness fitness,
       MasterExecutors executors,
       Metrics metrics) {
     MasterRole role = following.role();
@@ -58,7 +61,7 @@ record NamespaceParts(
             views,
             () -> following.journal().engine().view(),
             counted,
-            syncs.sync().choices(),
+            new LoadedSubtrees(syncs.sync()),
             configuration.get(ConfigKeys.LIST_PAGE_ENTRIES));
     NamespaceReads reads =
         new NamespaceReads(
@@ -82,7 +85,13 @@ record NamespaceParts(
             Failpoints.parse(configuration.get(ConfigKeys.TEST_FAILPOINTS)));
     MountStates mounts =
         new MountStates(
-            reads, changes.resolver(), syncs.sync(), syncSources, balances.all(), executors.scans);
+            reads,
+            changes.resolver(),
+            syncs.sync(),
+            syncSources,
+            balances.all(),
+            fitness::problems,
+            executors.scans);
     SyncOverview overview = new SyncOverview(syncs.tasks(), syncs.schedules());
     return new NamespaceParts(
         new NamespaceService(

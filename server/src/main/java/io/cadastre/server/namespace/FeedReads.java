@@ -2,6 +2,7 @@ package io.cadastre.server.namespace;
 
 import io.cadastre.core.api.ErrorInfos;
 import io.cadastre.core.api.FeedStart;
+import io.cadastre.core.api.proto.BalanceEffect;
 import io.cadastre.core.api.proto.CallResponse;
 import io.cadastre.core.api.proto.FeedInfo;
 import io.cadastre.core.api.proto.FeedList;
@@ -178,7 +179,9 @@ public final class FeedReads {
       FeedPage.Builder page = pager.read(failpoints);
       end = pager.cursor();
       MountFreshness.Choice choice = choices.choice(view, path, request.getSync());
-      reads.counted().watch(view, path, choice.intervalMillis());
+      if (request.getSync().getBalance() == BalanceEffect.SAVES_REQUESTS) {
+        reads.counted().watch(view, path, choice.intervalMillis());
+      }
       listRequests = choice.isExact() ? reads.counted().bucketRequests(view, path) : 0;
       // Only a page that follows a sync of the subtree can be the last one.
       return CallResponse.newBuilder().setFeedPage(page.setMore(page.getMore() || catchingUp));

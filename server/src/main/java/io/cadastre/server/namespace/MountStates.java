@@ -2,10 +2,12 @@ package io.cadastre.server.namespace;
 
 import io.cadastre.core.api.proto.CallResponse;
 import io.cadastre.core.api.proto.CountResult;
+import io.cadastre.core.api.proto.FitnessProblem;
 import io.cadastre.core.api.proto.ListMounts;
 import io.cadastre.core.api.proto.MountEntry;
 import io.cadastre.core.api.proto.MountState;
 import io.cadastre.core.api.proto.MountTable;
+import io.cadastre.core.config.FitnessCheck;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountPoint;
@@ -26,6 +28,7 @@ import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.service.SyncService;
 import io.cadastre.server.transaction.access.Caller;
 import io.cadastre.server.transaction.access.PathResolver;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -45,6 +48,7 @@ public final class MountStates {
   private final SyncService sync;
   private final SyncSources sources;
   private final ClusterCounts counts;
+  private final Supplier<List<FitnessProblem>> problems;
   private final Executor scans;
 
   public MountStates(
@@ -53,12 +57,14 @@ public final class MountStates {
       SyncService sync,
       SyncSources sources,
       ClusterCounts counts,
+      Supplier<List<FitnessProblem>> problems,
       Executor scans) {
     this.reads = reads;
     this.resolver = resolver;
     this.sync = sync;
     this.sources = sources;
     this.counts = counts;
+    this.problems = problems;
     this.scans = scans;
   }
 
@@ -97,6 +103,11 @@ public final class MountStates {
   private MountTable.Builder table(AppliedView view, ReadPass pass, Caller caller) {
     MountTable.Builder table = MountReader.table(view).toBuilder();
     Freshness freshness = sync.freshness(pass.leadership());
+    List<String> unusable =
+        problems.get().stream()
+            .filter(problem -> problem.getCheck().equals(FitnessCheck.STORE.toString()))
+            .map(FitnessProblem::getMount)
+            .toList();
     for (MountEntry.Builder entry : table.getMountsBuilderList()) {
       MountPoint mount = view.mounts().byId(entry.getMountId()).orElseThrow();
       MountState.Builder state =
@@ -104,6 +115,9 @@ public final class MountStates {
               .getStateBuilder()
               .setExact(sources.isExact(view, mount))
               .addAllSources(sources.of(view, mount));
+      if (unusable.contains(entry.getPath())) {
+        entry.setCondition("UNUSABLE: a master cannot read the store; see `cadastre health`");
+      }
       size(view, mount.path(), caller).ifPresent(state::setSize);
       freshness
           .rules()

@@ -1,6 +1,7 @@
 package io.cadastre.server.namespace;
 
 import com.google.protobuf.ByteString;
+import io.cadastre.core.api.proto.BalanceEffect;
 import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.CallResponse;
 import io.cadastre.core.api.proto.Count;
@@ -25,6 +26,7 @@ import io.cadastre.server.namespace.balance.ServedReads;
 import io.cadastre.server.namespace.listing.ListScope;
 import io.cadastre.server.namespace.listing.ListService;
 import io.cadastre.server.namespace.listing.Listing;
+import io.cadastre.server.namespace.listing.LoadedSubtrees;
 import io.cadastre.server.namespace.listing.ReadableTotals;
 import io.cadastre.server.namespace.replica.ReadNeed;
 import io.cadastre.server.namespace.replica.ReadPass;
@@ -210,13 +212,19 @@ public final class NamespaceReads {
     }
     return new ReadableTotals(view, call.caller())
         .count(inode(view, pass, path, call.caller()))
-        .map(count -> response(view, need, count).setServed(served(view, need, pass)));
+        .map(count -> response(view, call, count).setServed(served(view, need, pass)));
   }
 
   /** A count that skips the sync has no equivalent in the bare store. */
-  private CallResponse.Builder response(AppliedView view, ReadNeed need, CountResult count) {
-    if (need.path() != null) {
-      counted.subtree(view, need.path(), count);
+  private CallResponse.Builder response(AppliedView view, Call call, CountResult count) {
+    Count request = call.request().getCount();
+    NamespacePath path = NamespacePath.of(request.getPath());
+    if (request.getSkipSync()) {
+      return CallResponse.newBuilder()
+          .setCount(new LoadedSubtrees(sync).withPartial(view, path, count));
+    }
+    if (request.getSync().getBalance() == BalanceEffect.SAVES_REQUESTS) {
+      counted.subtree(view, path, count);
     }
     return CallResponse.newBuilder().setCount(count);
   }
@@ -230,7 +238,7 @@ public final class NamespaceReads {
           SubtreeCounter counter =
               new SubtreeCounter(
                   view, call.request().getCount(), top, caller, call.deadlineNanos());
-          return response(view, need, counter.count());
+          return response(view, call, counter.count());
         };
     return CompletableFuture.supplyAsync(() -> readNow(need, pass, walk), caller.share().on(scans));
   }
@@ -448,7 +456,8 @@ public final class NamespaceReads {
         .setDue(due);
     if (state.target().isDirectory()) {
       SyncOptions options = call.request().getGetStatus().getSync();
-      if (sync.choices().choice(view, path, options).isExact()) {
+      if (sync.choices().choice(view, path, options).isExact()
+          || !freshness.marks().isListed(view, state.target().id())) {
         status.setChildCount(EntryBlock.UNKNOWN_CHILD_COUNT);
       }
       status.setChildrenSyncedMillis(

@@ -71,7 +71,9 @@ final class Comparison {
 
   /** An entry must be shown like this. */
   void isExactly(String path, Inode wanted, FileStatus found) {
-    boolean counted = !shallowAndExact || world.namespace.storeOf(path) == null;
+    // A mount that caches leaves out the child count of a directory that may not be loaded.
+    boolean counted =
+        world.namespace.storeOf(path) == null || (!shallowAndExact && found.getChildCount() >= 0);
     world.invariants.matches(path, wanted, found, fingerprint(path, wanted), counted);
   }
 

@@ -205,7 +205,7 @@ final class Invariants {
    * An inode as a master shows it.
    *
    * @param fingerprint as the store has it; null if it cannot be told
-   * @param counted false if the read is exact and has not compared the entry's children
+   * @param counted false if the read must not show the number of the entry's children
    */
   void matches(String path, Inode wanted, FileStatus found, String fingerprint, boolean counted) {
     boolean directory = found.getKind() == InodeKind.DIRECTORY;

@@ -16,7 +16,6 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.namespace.balance.ServedReads;
 import io.cadastre.server.state.admission.Permit;
 import io.cadastre.server.state.cache.InodeAccess;
-import io.cadastre.server.state.mount.MountFreshness;
 import io.cadastre.server.sync.freshness.Window;
 import io.cadastre.server.transaction.access.Caller;
 import io.cadastre.server.transaction.access.PathResolver;
@@ -43,7 +42,7 @@ public final class ListService {
   private final Supplier<AppliedView> newest;
   private final int pageEntries;
   private final ServedReads counted;
-  private final MountFreshness choices;
+  private final LoadedSubtrees loaded;
 
   /**
    * @param newest takes a view of this master's newest state
@@ -54,9 +53,9 @@ public final class ListService {
       ListViews views,
       Supplier<AppliedView> newest,
       ServedReads counted,
-      MountFreshness choices,
+      LoadedSubtrees loaded,
       int pageEntries) {
-    this.choices = choices;
+    this.loaded = loaded;
     this.counted = counted;
     this.newest = newest;
     this.node = node;
@@ -238,7 +237,7 @@ public final class ListService {
             new ReadableTotals(lease.view(), caller),
             new CurrentAccess(newest, resolver, caller),
             counted,
-            shown -> choices.choice(lease.view(), shown, request.getSync()).isExact(),
+            shown -> loaded.hasChildCounts(lease.view(), shown, request.getSync()),
             path,
             token.getAfter().isEmpty() && request.getNamePrefix().isEmpty() && pattern == null),
         pattern == null ? request : request.toBuilder().setRecursive(true).build(),

@@ -60,7 +60,9 @@ public final class Listing implements AutoCloseable {
   /** Whether some subdirectories may have other sync settings than the listed one. */
   private final boolean mixed;
 
-  private final boolean exact;
+  /** Whether the child counts below the listed directory are unknown; null until one is needed. */
+  private Boolean countsUnknown;
+
   private boolean started;
   private boolean complete;
   private boolean exhausted;
@@ -122,7 +124,7 @@ public final class Listing implements AutoCloseable {
    *
    * @param row of the directory or file itself
    * @param walks starts a walk over the entries, given the directories that it may skip
-   * @param isExact whether the request's interval for a path is 0
+   * @param hasChildCounts whether the child counts at and below a path on a mount are known
    * @param path of the directory or file
    * @param fromStart whether the listing begins with the first entry
    */
@@ -132,7 +134,7 @@ public final class Listing implements AutoCloseable {
       ReadableTotals totals,
       CurrentAccess access,
       ServedReads counted,
-      Predicate<NamespacePath> isExact,
+      Predicate<NamespacePath> hasChildCounts,
       NamespacePath path,
       boolean fromStart) {}
 
@@ -164,7 +166,6 @@ public final class Listing implements AutoCloseable {
     this.anyMounts = mounts.holdsMountBelow(path);
     this.shallow = (!request.getRecursive() || !request.getPattern().isEmpty()) && !withTotals;
     this.mixed = shallow && (anyMounts || lease.view().policies().hasAnyBelow(path));
-    this.exact = shallow && isExact(path);
   }
 
   /**
@@ -302,17 +303,22 @@ public final class Listing implements AutoCloseable {
     return entries;
   }
 
-  private boolean isExact(NamespacePath directory) {
-    return view().mounts().resolve(directory).isPresent() && listed.isExact().test(directory);
+  private boolean lacksChildCounts(NamespacePath top) {
+    return shallow
+        && view().mounts().resolve(top).isPresent()
+        && !listed.hasChildCounts().test(top);
   }
 
   /**
-   * A directory that may be a mount point, or have totals or a policy, gets a slice of its own. An
-   * exact read must not show a child count that it has not compared.
+   * A directory that may be a mount point, or have totals or a policy, gets a slice of its own. A
+   * read must not show a child count that is not loaded, or that an exact read has not compared.
    */
   private BlockSlice withExtras(String directory, BlockSlice all) {
     if (!anyMounts && !withTotals && !mixed) {
-      return exact ? all.withoutChildCounts() : all;
+      if (countsUnknown == null && all.block().firstDirectory(all.from(), all.to()) < all.to()) {
+        countsUnknown = lacksChildCounts(path);
+      }
+      return Boolean.TRUE.equals(countsUnknown) ? all.withoutChildCounts() : all;
     }
     BlockSlice slice = all.upToDirectory();
     EntryBlock block = slice.block();
@@ -324,7 +330,7 @@ public final class Listing implements AutoCloseable {
     if (anyMounts || mixed) {
       NamespacePath entry = NamespacePath.of(directory + block.names().get(slice.from()));
       extras.setMountPoint(view().mounts().isMountPoint(entry));
-      slice = shallow && isExact(entry) ? slice.withoutChildCounts() : slice;
+      slice = lacksChildCounts(entry) ? slice.withoutChildCounts() : slice;
     }
     if (withTotals) {
       InodeBody body = style.body().toBuilder().setId(block.get(Column.ID, slice.from())).build();

@@ -523,6 +523,14 @@ public final class Marks {
     return !find(view, directory, mountPoint, depth).marks.isEmpty();
   }
 
+  /** Whether every directory of a subtree has been listed, however long ago. */
+  public boolean isSubtreeLoaded(AppliedView view, Resolution top, NamespacePath mountPoint) {
+    long arrival = SyncRow.of(view, top.id()).evidence().arrivalIndex();
+    return (view.totals(top.id()).directories() == 0 && isListed(view, top.id()))
+        || find(view, top, mountPoint, SyncDepth.ALL).marks.stream()
+            .anyMatch(mark -> mark.completeIndex() >= arrival);
+  }
+
   /** Whether a directory has a CHILDREN mark of its own, valid or not. */
   public boolean isListed(AppliedView view, long directoryId) {
     return has(view, directoryId, PutSyncMark.Depth.CHILDREN);

@@ -118,6 +118,9 @@ class MountStateTest {
         .isEqualTo(3);
 
     client.feeds().create("/lake", FeedOptions.DEFAULT);
+    for (String route : List.of("/v1/count?path=/lake", "/v1/changes?path=/lake")) {
+      assertThat(savedBy(() -> get(route, "Cadastre-Balance", "neutral"))).as(route).isZero();
+    }
     assertThat(savedBy(() -> get("/v1/changes?path=/lake&from=now", "Accept", "*/*")))
         .isEqualTo(42 + 2);
     assertThat(savedBy(() -> get("/v1/changes?path=/lake&from=now", "Accept", "*/*")))

@@ -57,6 +57,7 @@ record CountResource(ApiCalls calls) implements Route.Resource {
             .setDirectories(entry.getDirectories())
             .setBytes(entry.getBytes())
             .setUnreadable(entry.getUnreadable())
+            .setPartial(entry.getPartial())
             .build();
     return totals(path, request, count)
         .put("type", StatusJson.type(FileStatus.newBuilder().setKind(entry.getKind()).build()));
@@ -69,6 +70,9 @@ record CountResource(ApiCalls calls) implements Route.Resource {
             .put("directories", count.getDirectories())
             .put("files", count.getFiles())
             .put("bytes", count.getBytes());
+    if (request.getSkipSync()) {
+      json.put("partial", count.getPartial());
+    }
     return request.getSkipUnreadable() ? json.put("unreadable", count.getUnreadable()) : json;
   }
 }

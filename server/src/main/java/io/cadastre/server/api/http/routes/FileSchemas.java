@@ -54,7 +54,12 @@ final class FileSchemas {
           .optional(
               "unreadable",
               INTEGER,
-              "With `skipUnreadable`: the number of directories whose contents are left out.");
+              "With `skipUnreadable`: the number of directories whose contents are left out.")
+          .optional(
+              "partial",
+              BOOLEAN,
+              "With `skipSync`: true if the subtree has not been loaded as a whole, so that its"
+                  + " stores may hold more.");
 
   private static final Schema ENTRY_TOTALS =
       Schema.object("EntryTotals", "The totals of one entry of a directory.")

@@ -1,8 +1,9 @@
 # shellcheck shell=bash
 # The programs that scripts/test uses beyond a JDK and Maven.
 
-# Debian package -> what is not checked without it. helm, jdk-25, minio and python-* are not packages; .ci/run installs them.
+# Debian package -> what is not checked without it. axe-core, helm, jdk-25, minio and python-* are not packages; .ci/run installs them.
 declare -A TEST_TOOLS=(
+  [axe-core]="the accessibility of the web page"
   [chromium]="the web page in a browser"
   [flake8]="lint of the Python client"
   [gcc]="the model of the sync rules"
@@ -83,6 +84,7 @@ unpack_from_debian() ( # name, packages...
 # Whether the program of this package is there, however it was installed.
 has_tool() {
   case $1 in
+    axe-core) [ -e "$TOOLS_CACHE/axe-core/node_modules/axe-core/axe.min.js" ] ;;
     chromium) command -v chromium || command -v chromium-browser ;;
     iproute2) command -v ip ;;
     jdk-25) [[ $("${JAVA_HOME:+$JAVA_HOME/bin/}java" -version 2>&1) == *'version "25'* ]] ;;
@@ -118,5 +120,5 @@ missing_tools() {
 
 # Prints the Debian packages among them.
 missing_packages() {
-  missing_tools | sed -e '/^helm$/d' -e '/^jdk-25$/d' -e '/^minio$/d' -e '/^python-/d'
+  missing_tools | sed -e '/^axe-core$/d' -e '/^helm$/d' -e '/^jdk-25$/d' -e '/^minio$/d' -e '/^python-/d'
 }

@@ -2,6 +2,8 @@
 
 const IDENTITY = 'cadastre.identity';
 const TIMEOUT_MILLIS = 30000;
+const POLL_WAIT_MILLIS = 1000;
+const POLL_TTL_MILLIS = 15000;
 
 /** A user name, or a token; empty: nobody. */
 export function identity() {
@@ -38,7 +40,7 @@ function headers() {
   if (!who) {
     return {};
   }
-  return isToken(who) ? { Authorization: `Bearer ${who}` } : { 'Cadastre-User': utf8Bytes(who) };
+  return isToken(who) ? { Authorization: `Bearer ${utf8Bytes(who)}` } : { 'Cadastre-User': utf8Bytes(who) };
 }
 
 /** What a master has refused: `code` and `message` as everywhere. */
@@ -56,7 +58,8 @@ async function send(place, fields, body, signal) {
   const answer = await fetch(query ? `${place}?${query}` : place, {
     method: body ? 'POST' : 'GET',
     body,
-    headers: { ...headers(), ...(epoch && { 'Cadastre-Epoch': epoch }), ...(body && { 'Content-Type': 'application/json' }) },
+    // Looking at the page must not add to the requests that a mount has saved.
+    headers: { ...headers(), 'Cadastre-Balance': 'neutral', ...(epoch && { 'Cadastre-Epoch': epoch }), ...(body && { 'Content-Type': 'application/json' }) },
     cache: 'no-store',
     signal,
   });
@@ -74,9 +77,9 @@ async function send(place, fields, body, signal) {
   return answer;
 }
 
-async function ask(place, fields = {}, body = undefined) {
+async function ask(place, fields, body = undefined, timeoutMillis = TIMEOUT_MILLIS) {
   const timeout = new AbortController();
-  const timer = setTimeout(() => timeout.abort(), TIMEOUT_MILLIS);
+  const timer = setTimeout(() => timeout.abort(new Error(`No response within ${timeoutMillis / 1000} s`)), timeoutMillis);
   try {
     return await (await send(place, fields, body, timeout.signal)).text();
   } finally {
@@ -95,15 +98,36 @@ export async function stream(place, fields, signal, take) {
   }
 }
 
-export async function get(place, fields) {
-  return JSON.parse(await ask(place, fields));
+export async function get(place, fields, timeoutMillis = TIMEOUT_MILLIS) {
+  return JSON.parse(await ask(place, fields, undefined, timeoutMillis));
+}
+
+const polls = new Map();
+
+export function forgetPolls() {
+  polls.clear();
+}
+
+/**
+ * For a request that a frozen master delays by seconds, and that must not delay the rest of a view. Returns the `value` or the
+ * `failure` of the last request, and neither if that is too old.
+ */
+export async function poll(place, fields, pauseMillis = 0) {
+  const last = polls.get(place) ?? { millis: 0 };
+  polls.set(place, last);
+  if (Date.now() - last.millis >= pauseMillis) {
+    last.request ??= get(place, fields).then((value) => ({ value }), (failure) => ({ failure }))
+      .then((result) => Object.assign(last, { result, millis: Date.now(), request: undefined }));
+  }
+  await Promise.race([last.request, new Promise((resume) => setTimeout(resume, POLL_WAIT_MILLIS))]);
+  return Date.now() - last.millis < POLL_TTL_MILLIS ? last.result : {};
 }
 
 export async function post(place, fields) {
   return JSON.parse(await ask(place, {}, JSON.stringify(fields)));
 }
 
-/** Entries of a directory; fails if the answer was cut off. */
+/** Entries of a directory. Fails if the response was cut off. */
 export async function list(path, fields) {
   const lines = (await ask('/v1/list', { path, ...fields })).trimEnd().split('\n').map((line) => JSON.parse(line));
   const last = lines.pop();

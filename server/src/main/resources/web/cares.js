@@ -1,6 +1,6 @@
 // The problems that need an operator's attention, each with a command that fixes it or shows more.
 
-import { quoted, span, taskName } from './elements.js';
+import { command, h, quoted, span, visible } from './elements.js';
 
 const LATE_MILLIS = 60000;
 
@@ -28,6 +28,11 @@ const WARNING_COMMANDS = {
   MOUNT_WASTEFUL: 'cadastre fs mounts -l',
 };
 
+/** A new leader counts the time from its election. */
+function silence({ lastContactMillis }) {
+  return lastContactMillis >= 1000 ? `, and has been for at least ${span(lastContactMillis)}` : '';
+}
+
 function ofMembers(quorum) {
   if (!quorum.leader) {
     return [{ bad: true, text: 'The cluster has no leader. Writes fail until a majority of the masters can reach each other.', command: 'cadastre quorum info' }];
@@ -36,7 +41,7 @@ function ofMembers(quorum) {
     .filter((member) => member.state !== 'serving')
     .map((member) =>
       member.state === 'away'
-        ? { bad: true, text: `${member.name} is unreachable; the last contact was ${span(member.lastContactMillis)} ago. Start it on its host, and it catches up automatically.`,
+        ? { bad: true, text: `${member.name} is unreachable${silence(member)}. Start it on its host, and it catches up automatically.`,
             command: 'cadastre master start' }
         : { text: `${member.name} is not serving: ${member.state}.`, command: 'cadastre quorum wait' });
 }
@@ -51,16 +56,12 @@ function ofMount(mount) {
   return { text, command: `cadastre fs diff ${path}` };
 }
 
-function ofLoads(loads) {
-  const failed = loads.loads
-    .filter((load) => load.endedMillis && load.state === 'FAILED' && load.taskId)
-    .slice(0, 3)
-    .map((load) => ({ text: `${taskName(load)} ${load.taskId} of ${load.path} ended with ${load.state}: ${load.error?.message ?? load.condition ?? ''}`, command: `cadastre fs sync-status ${load.taskId}` }));
-  const late = loads.schedules
+/** A failed task is not listed: it would stay after its cause has gone. The view Loads shows it. */
+function ofSchedules({ schedules }) {
+  return schedules
     .filter((schedule) => (schedule.lastResult && schedule.lastResult !== 'OK') || (schedule.nextMillis && schedule.nextMillis < Date.now() - LATE_MILLIS))
     .map((schedule) => ({ text: `The scheduled sync of ${schedule.path} (every ${span(schedule.intervalMillis)}) is overdue or has failed. Last result: ${schedule.lastResult ?? 'none'}.`,
       command: `cadastre fs load-metadata -R ${quoted(schedule.path)}` }));
-  return [...failed, ...late];
 }
 
 /** An unreachable member is reported as such, and not again here. */
@@ -83,8 +84,16 @@ function ofWarnings({ warnings, unknown }, quorum) {
 export function cares({ quorum, warnings, mounts, loads }) {
   return [
     ...(quorum ? ofMembers(quorum) : []),
-    ...(mounts ?? []).filter((mount) => mount.condition && !mount.condition.startsWith('EVENTS')).map(ofMount),
-    ...(loads ? ofLoads(loads) : []),
+    // The other conditions have warnings of their own.
+    ...(mounts ?? []).filter((mount) => mount.condition && !/^(EVENTS|UNUSABLE)/.test(mount.condition)).map(ofMount),
+    ...(loads ? ofSchedules(loads) : []),
     ...(warnings ? ofWarnings(warnings, quorum) : []),
   ];
+}
+
+/** The card of these problems, if there are any. */
+export function caresCard(known) {
+  const list = cares(known);
+  return list.length > 0 && h('section', { class: 'card' }, h('h2', {}, 'Needs attention'),
+    h('ul', { class: 'cares' }, list.map((item) => h('li', { class: item.bad ? 'bad' : '' }, visible(item.text), command(item.command)))));
 }

@@ -8,21 +8,21 @@ const LEAST_MILLIS = 600000;
 const LEAST_BARS = 20;
 
 /** An hour of values, the newest last; `format` gives one as text. */
-export function chart(title, values, periodMillis, format) {
+export function chart(title, values, { periodMillis, newestMillis }, format) {
   const slots = Math.max(values.length, LEAST_MILLIS / periodMillis);
   const minutes = Math.round((slots * periodMillis) / 60000);
   const most = Math.max(...values, 0);
   const x = (i) => WIDTH - ((values.length - 1 - i) * WIDTH) / (slots - 1);
   const y = (value) => HEIGHT - (most === 0 ? 0 : (value / most) * (HEIGHT - 6)) - 1;
   const points = values.map((value, i) => `${x(i).toFixed(1)},${y(value).toFixed(1)}`);
-  const now = values.at(-1) ?? 0;
-  const figure = h('b', {}, format(now));
+  const now = values.length > 0 ? format(values.at(-1)) : 'no data';
+  const figure = h('b', {}, now);
   const moment = h('span', { class: 'soft small' }, title);
   const here = svg('line', { class: 'here', y1: 0, y2: HEIGHT, visibility: 'hidden' });
   const drawing = svg(
     'svg',
     { viewBox: `0 0 ${WIDTH} ${HEIGHT}`, preserveAspectRatio: 'none', role: 'img',
-      'aria-label': `${title}: ${format(now)} now, peak ${format(most)} in the last hour` },
+      'aria-label': `${title}: ${now} now, peak ${format(most)} in the last hour` },
     svg('line', { class: 'base', x1: 0, x2: WIDTH, y1: HEIGHT - 0.5, y2: HEIGHT - 0.5 }),
     points.length > 1 && svg('path', { class: 'area', d: `M${x(0).toFixed(1)},${HEIGHT} L${points.join(' ')} L${WIDTH},${HEIGHT}Z` }),
     points.length > 1 && svg('polyline', { class: 'curve', points: points.join(' ') }),
@@ -42,10 +42,10 @@ export function chart(title, values, periodMillis, format) {
   };
   const leave = () => {
     here.setAttribute('visibility', 'hidden');
-    figure.textContent = format(now);
+    figure.textContent = now;
     moment.textContent = title;
   };
-  return h('section', { class: 'card chart', pointermove: look, pointerleave: leave },
+  return h('section', { class: 'card chart', 'data-version': `${title} ${newestMillis}`, pointermove: look, pointerleave: leave },
     figure, moment, drawing,
     h('div', { class: 'scale' }, h('span', {}, minutes === 60 ? '1 h ago' : `${minutes} min ago`), h('span', {}, `peak ${format(most)}`), h('span', {}, 'now')));
 }

@@ -1,12 +1,10 @@
-// The views that show the cluster itself: its masters and its tasks. Each keeps itself up to date.
+// The view of the cluster itself: its masters, its problems and its request rates.
 
-import { get } from './api.js';
-import { cares } from './cares.js';
+import { get, poll } from './api.js';
+import { caresCard } from './cares.js';
 import { chart } from './charts.js';
-import { ago, command, count, h, micros, plural, short, show, size, span, taskName, visible } from './elements.js';
-
-const LEADER_MILLIS = 2000;
-const WARNINGS_MILLIS = 500;
+import { h, micros, plural, short, size, table, visible } from './elements.js';
+import { activeTasks } from './loads.js';
 
 /**
  * Name in the answer, title, format, whether only the leader does it.
@@ -21,43 +19,9 @@ const FIGURES = [
   ['comparedEntriesPerSecond', 'synced entries per second', short, true],
 ];
 
-/** Places on the page by name, made once. */
-export function places(main, names) {
-  if (main.dataset.shows !== names.join()) {
-    show(main, names.join(), () => names.map((name) => h('div', { id: `part-${name}` })));
-  }
-  return Object.fromEntries(names.map((name) => [name, document.getElementById(`part-${name}`)]));
-}
-
-/** What needs a leader. It is left out if this caller is refused, and never holds up the news that nobody leads. */
-export async function perhaps(quorum, place, fields) {
-  if (!quorum.leader) {
-    return undefined;
-  }
-  try {
-    return await Promise.race([get(place, fields), new Promise((resume) => setTimeout(resume, LEADER_MILLIS))]);
-  } catch (failure) {
-    if (failure.status) {
-      return undefined;
-    }
-    throw failure;
-  }
-}
-
-let lastWarnings;
-let warningsRequest;
-
-/** The warnings of all masters. A frozen member delays them by seconds, so the page shows the last ones meanwhile. */
-export async function warningsOfAll() {
-  warningsRequest ??= get('/v1/warnings')
-    .then((answer) => {
-      lastWarnings = answer;
-    })
-    .finally(() => {
-      warningsRequest = undefined;
-    });
-  await Promise.race([warningsRequest, new Promise((resume) => setTimeout(resume, WARNINGS_MILLIS))]);
-  return lastWarnings;
+/** Without a leader, the request would only wait. */
+export async function pollLeader(quorum, place, fields, pauseMillis) {
+  return quorum.leader ? poll(place, fields, pauseMillis) : {};
 }
 
 /** The API calls an unreachable member "away". */
@@ -90,32 +54,7 @@ function members(quorum) {
       h('td', { class: 'wide soft' }, visible(member.version ?? '')));
   };
   return h('section', { class: 'card' }, h('h2', {}, 'Masters'),
-    h('table', {}, h('thead', {}, h('tr', {}, h('th', {}, 'Name'), h('th', {}, 'Role'), h('th', {}, 'State'), h('th', { class: 'wide number' }, 'Disk'), h('th', { class: 'wide' }, 'Version'))),
-      h('tbody', {}, quorum.members.map(row))));
-}
-
-function care(list) {
-  return h('section', { class: 'card' }, h('h2', {}, 'Needs attention'),
-    h('ul', { class: 'cares' }, list.map((item) => h('li', { class: item.bad ? 'bad' : '' }, visible(item.text), command(item.command)))));
-}
-
-function running(load) {
-  const seconds = Math.max(1, load.elapsedMillis / 1000);
-  const expected = load.expectedDirectories > load.directories ? load.expectedDirectories : undefined;
-  const known = typeof load.percent === 'number';
-  return h('div', { class: 'load' },
-    h('div', { class: 'row' }, h('a', { class: 'name', href: `#/browse?${new URLSearchParams({ path: load.path })}`, 'data-key': `load${load.path}` }, visible(load.path)),
-      h('span', { class: 'soft small' }, `${taskName(load)}, `, load.state === 'RUNNING' ? `${short(load.files / seconds)} files/s` : load.state.toLowerCase())),
-    h('progress', known ? { max: 100, value: load.percent, 'aria-label': `${taskName(load)} of ${load.path}` } : { 'aria-label': `${taskName(load)} of ${load.path}` }),
-    h('div', { class: 'soft small' }, known && `${load.percent}%: `, `${count(load.directories)}${expected ? ` of ${count(expected)}` : ''} directories, ${count(load.files)} files`,
-      load.failed > 0 && h('span', { class: 'bad' }, `, ${count(load.failed)} failed`), load.remainingMillis > 0 && `, about ${span(load.remainingMillis)} left`),
-    load.retryReason && h('div', { class: 'bad small' }, 'Retrying: ', visible(load.retryReason)));
-}
-
-function activeLoads(all) {
-  const open = all.loads.filter((load) => !load.endedMillis);
-  return h('section', { class: 'card' }, h('h2', {}, 'Active tasks'),
-    open.length ? open.map(running) : h('p', { class: 'soft' }, 'No active tasks. Only superusers see the tasks of other users.'));
+    table([['Name'], ['Role'], ['State'], ['Disk', 'wide number'], ['Version', 'wide']], quorum.members.map(row)));
 }
 
 /** What the master did that serves the page; a call that it passed on to the leader is in the leader's charts. */
@@ -127,67 +66,19 @@ function charts(quorum, recent) {
     !leads && page && h('p', { class: 'soft small' }, 'The leader handles all writes and syncs: see the ',
       h('a', { href: `${location.protocol}//${page}/#/cluster`, 'data-key': 'leader' }, `charts of ${visible(quorum.leader)}`)),
     h('div', { class: 'charts' }, FIGURES.filter(([, , , leader]) => leads || !leader)
-      .map(([name, title, format]) => chart(title, recent[name], recent.periodMillis, format)))].filter(Boolean);
-}
-
-/** Shows the problems in these responses, or hides the place. */
-export function showCares(place, known) {
-  const list = cares(known);
-  place.hidden = list.length === 0;
-  show(place, JSON.stringify(list.map((item) => item.text.replace(/\d+ s ago/, ''))), () => (list.length ? care(list) : []));
+      .map(([name, title, format]) => chart(title, recent[name], recent, format)))];
 }
 
 /** The leader, the problems, the running tasks and the request rates. */
-export async function cluster(main, _fields, isShown) {
-  const quorum = await get('/v1/quorum');
-  const [warnings, table, all, recent] = await Promise.all([
-    warningsOfAll(), perhaps(quorum, '/v1/mounts'), perhaps(quorum, '/v1/loads', { ended: 20 }), get('/v1/recent')]);
-  if (!isShown()) {
-    return false;
-  }
-  const part = places(main, ['state', 'care', 'now', 'charts']);
+export async function cluster(_fields, pendingQuorum) {
+  const quorum = await pendingQuorum;
+  const [warnings, mounts, loads, recent] = await Promise.all([
+    poll('/v1/warnings'), pollLeader(quorum, '/v1/mounts'), pollLeader(quorum, '/v1/loads', { ended: 1 }), get('/v1/recent')]);
   const [kind, text] = headline(quorum);
-  show(part.state, kind + text + quorum.term, () =>
+  return [
     h('section', { class: 'card state', role: 'status' }, h('span', { class: `dot ${kind}` }),
-      h('div', {}, h('h1', {}, visible(text)), h('p', { class: 'soft small' }, `Cluster ${quorum.clusterId}, term ${quorum.term}. Served by ${quorum.answeredBy}.`))));
-  showCares(part.care, { quorum, warnings, mounts: table?.mounts, loads: all });
-  show(part.now, JSON.stringify([quorum.members.map((member) => [member.state, member.role, member.state === 'serving' || member.behindEntries]), all?.loads]), () =>
-    h('div', { class: 'pair' }, members(quorum), all && activeLoads(all)));
-  show(part.charts, recent.newestMillis + quorum.leader, () => charts(quorum, recent));
-  return true;
-}
-
-function ended(load) {
-  const good = load.state === 'DONE' && load.failed === 0;
-  return h('tr', {},
-    h('td', { class: 'name' }, visible(load.path)),
-    h('td', {}, taskName(load)),
-    h('td', { class: good ? '' : 'warn' }, load.state.toLowerCase(), load.failed > 0 && `, ${count(load.failed)} failed`),
-    h('td', { class: 'number wide' }, count(load.files)),
-    h('td', { class: 'number wide' }, count(load.created + load.updated + load.replaced + load.deleted)),
-    h('td', { class: 'number' }, ago(load.endedMillis)));
-}
-
-function scheduled(schedule) {
-  return h('tr', {}, h('td', { class: 'name' }, visible(schedule.path)), h('td', {}, span(schedule.intervalMillis)), h('td', {}, ago(schedule.comparedMillis)),
-    h('td', { class: 'wide' }, schedule.nextMillis ? ago(schedule.nextMillis) : 'now'), h('td', {}, visible(schedule.lastResult ?? '')));
-}
-
-function table(title, heads, rows) {
-  return rows.length > 0 && h('section', { class: 'card' }, h('h2', {}, title),
-    h('table', {}, h('thead', {}, h('tr', {}, heads.map(([name, kind]) => h('th', { class: kind }, name)))), h('tbody', {}, rows)));
-}
-
-/** Loads that run, schedules, loads that have ended. */
-export async function loads(main, _fields, isShown) {
-  const all = await get('/v1/loads', { ended: 50 });
-  if (isShown()) {
-    show(main, JSON.stringify(all) + Math.floor(Date.now() / 10000), () => [
-      activeLoads(all),
-      table('Scheduled syncs', [['Path'], ['Interval'], ['Last run'], ['Next run', 'wide'], ['Result']], all.schedules.map(scheduled)),
-      table('Finished tasks', [['Path'], ['Task'], ['Result'], ['Files', 'number wide'], ['Changed', 'number wide'], ['Finished', 'number']],
-        all.loads.filter((load) => load.endedMillis).sort((one, other) => other.endedMillis - one.endedMillis).map(ended)),
-    ].filter(Boolean));
-  }
-  return isShown();
+      h('div', {}, h('h1', {}, visible(text)), h('p', { class: 'soft small' }, `Cluster ${quorum.clusterId}, term ${quorum.term}. Served by ${quorum.answeredBy}.`))),
+    caresCard({ quorum, warnings: warnings.value, mounts: mounts.value?.mounts, loads: loads.value }),
+    h('div', { class: 'pair' }, members(quorum), loads.value && activeTasks(loads.value)),
+    h('div', { id: 'charts' }, charts(quorum, recent))];
 }

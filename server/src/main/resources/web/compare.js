@@ -9,17 +9,27 @@ const KINDS = { ONLY_IN_STORE: 'only in the store', ONLY_IN_NAMESPACE: 'only in 
 let running = new AbortController();
 window.addEventListener('hashchange', () => running.abort());
 
-function row(difference, top) {
-  const name = difference.path === top ? top : difference.path.slice(top.length + (top === '/' ? 0 : 1));
-  const changed = difference.fields.map((field) => `${field.name} is ${field.inNamespace} in Cadastre, ${field.inStore} in the store`);
-  const type = `${difference.inNamespace} in Cadastre, ${difference.inStore} in the store`;
-  const kind = KINDS[difference.difference];
-  return h('tr', {}, h('td', { class: 'name' }, visible(name)), h('td', {}, h('span', { class: 'tag' }, kind ?? 'differs')),
-    h('td', { class: 'soft name' }, visible(kind ? difference.inStore ?? difference.inNamespace : changed.join('; ') || type)));
+function change({ name, inNamespace, inStore }) {
+  const text = (value) => (name === 'modified' ? new Date(Number(value)).toJSON() : value || 'none');
+  return `${name} is ${text(inNamespace)} in Cadastre, ${text(inStore)} in the store`;
 }
 
-function verdict(end) {
-  return [h('p', { class: end.differences === 0 && end.failed === 0 ? 'good' : '' }, `Found ${plural(end.differences, 'difference')}.`),
+function row(difference, top) {
+  const name = difference.path === top ? top : difference.path.slice(top.length + (top === '/' ? 0 : 1));
+  const type = `${difference.inNamespace} in Cadastre, ${difference.inStore} in the store`;
+  const kind = KINDS[difference.difference];
+  return h('tr', {}, h('td', { class: 'name' }, visible(name)), h('td', {}, h('span', { class: 'tag' }, kind ?? 'differs'), ' ',
+    h('span', { class: 'soft name' }, visible(kind ? difference.inStore ?? difference.inNamespace : difference.fields.map(change).join('; ') || type))));
+}
+
+/** A directory's time changes with its entries, so it would count their differences again. */
+function isDirectoryTime({ difference, inStore, fields }) {
+  return difference === 'CHANGED' && inStore === 'directory' && fields.every(({ name }) => name === 'modified' || name === 'fingerprint');
+}
+
+function verdict(end, found) {
+  return [h('p', { class: found === 0 && end.failed === 0 ? 'good' : '' }, `Found ${plural(found, 'difference')}`,
+    end.differences > found && `, apart from the time of ${plural(end.differences - found, 'directory', 'directories')}`, '.'),
     end.failed > 0 && h('p', { class: 'bad' }, `${plural(end.failed, 'path')} could not be compared.`),
     ...end.failures.slice(0, 5).map((failure) => h('p', { class: 'bad name' }, visible(`${failure.path}: ${failure.message}`)))];
 }
@@ -39,7 +49,9 @@ async function compare(path, recursive, place) {
       if (line.error) {
         throw new Error(line.error.message);
       } else if (line.end) {
-        result = verdict(line);
+        result = verdict(line, body.childElementCount);
+      } else if (isDirectoryTime(line)) {
+        return;
       } else if (body.childElementCount < MAX_DIFFERENCES) {
         body.append(row(line, path));
       } else {
@@ -54,8 +66,8 @@ async function compare(path, recursive, place) {
   state.replaceChildren(...[...result, ...remedy].filter(Boolean));
 }
 
-/** The buttons that show the differences of an entry on a mount in a place. */
-export function compareButtons({ path, type }, place) {
+/** The buttons that show the differences of an entry on a mount in a place. Only a superuser may compare a subtree. */
+export function compareButtons({ path, type }, { superuser }, place) {
   return [h('button', { type: 'button', click: () => compare(path, false, place) }, 'Compare with the store'),
-    type === 'directory' && h('button', { type: 'button', click: () => compare(path, true, place) }, 'Compare the subtree')];
+    type === 'directory' && superuser && h('button', { type: 'button', click: () => compare(path, true, place) }, 'Compare the subtree')];
 }

@@ -7,15 +7,20 @@ export function visible(text) {
   return String(text).replace(HIDDEN, (hidden) => `\\u${hidden.codePointAt(0).toString(16).padStart(4, '0')}`);
 }
 
+/** What is absent becomes an empty text, so that the other children keep their positions for `show`. */
+function nodes(children) {
+  return children.flat(Infinity).map((child) => (child instanceof Node ? child : new Text(child === false ? '' : child ?? '')));
+}
+
 function fill(element, attributes, children) {
   for (const [name, value] of Object.entries(attributes)) {
     if (typeof value === 'function') {
-      element.addEventListener(name, value);
+      element[`on${name}`] = value;
     } else if (value !== undefined && value !== false && value !== null) {
       element.setAttribute(name, value === true ? '' : value);
     }
   }
-  element.append(...children.flat(3).filter((child) => child !== undefined && child !== null && child !== false));
+  element.append(...nodes(children));
   return element;
 }
 
@@ -28,18 +33,40 @@ export function svg(tag, attributes = {}, ...children) {
   return fill(document.createElementNS('http://www.w3.org/2000/svg', tag), attributes, children);
 }
 
-/** Puts something else into a place, unless it shows that already; the focus stays where it was. */
-export function show(place, key, make) {
-  if (place.dataset.shows === key) {
-    return;
+/** An element with a `data-version` is never changed, only replaced with another version. */
+function update(old, next) {
+  if (old.nodeName !== next.nodeName || ['key', 'version'].some((name) => old.dataset?.[name] !== next.dataset?.[name])) {
+    old.replaceWith(next);
+  } else if (old instanceof Text) {
+    if (old.data !== next.data) {
+      old.data = next.data;
+    }
+  } else if (!old.dataset.version) {
+    old.getAttributeNames().filter((name) => !next.hasAttribute(name)).forEach((name) => old.removeAttribute(name));
+    [...next.attributes].filter(({ name, value }) => old.getAttribute(name) !== value).forEach(({ name, value }) => old.setAttribute(name, value));
+    old.onclick = next.onclick;
+    updateChildren(old, [...next.childNodes]);
   }
+}
+
+function updateChildren(parent, children) {
+  const old = [...parent.childNodes];
+  old.slice(children.length).forEach((node) => node.remove());
+  children.forEach((child, i) => (old[i] ? update(old[i], child) : parent.append(child)));
+}
+
+/** Changes only what differs, so that selected text stays. The focus follows its `data-key` to another position. */
+export function show(place, children) {
   const active = /** @type {HTMLElement} */ (document.activeElement);
-  const focused = place.contains(active) ? active.dataset.key : undefined;
-  place.replaceChildren(...[make()].flat());
-  place.dataset.shows = key;
-  if (focused) {
-    place.querySelector(`[data-key="${CSS.escape(focused)}"]`)?.focus();
+  updateChildren(place, nodes(children));
+  if (!active.isConnected && active.dataset.key) {
+    place.querySelector(`[data-key="${CSS.escape(active.dataset.key)}"]`)?.focus({ preventScroll: true });
   }
+}
+
+/** @param {any[][]} heads the title and the class of each column */
+export function table(heads, rows) {
+  return h('table', {}, h('thead', {}, h('tr', {}, heads.map(([title, kind]) => h('th', { scope: 'col', class: kind }, title)))), h('tbody', {}, rows));
 }
 
 const COUNT = new Intl.NumberFormat('en', { maximumFractionDigits: 0 });
@@ -65,7 +92,7 @@ export function short(number) {
 export function size(bytes) {
   let value = bytes;
   for (const unit of ['B', 'KB', 'MB', 'GB', 'TB', 'PB']) {
-    if (value < 1024 || unit === 'PB') {
+    if (Math.round(value) < 1024 || unit === 'PB') {
       return unit === 'B' || value >= 100 ? `${Math.round(value)} ${unit}` : `${value.toFixed(1)} ${unit}`;
     }
     value /= 1024;
@@ -95,30 +122,39 @@ export function span(millis) {
   return seconds < 172800 ? `${Math.round(seconds / 3600)} h` : `${count(Math.round(seconds / 86400))} days`;
 }
 
+function relative(millis) {
+  const past = Date.now() - millis;
+  return past < 0 ? `in ${span(-past)}` : `${span(past)} ago`;
+}
+
+/** Keeps the ages true in a view that is drawn only once. */
+export function refreshTimes() {
+  for (const time of document.querySelectorAll('time')) {
+    update(time.firstChild, new Text(relative(Number(time.dataset.millis))));
+  }
+}
+
 /** When something was, as long ago; the exact time when pointed at. */
 export function ago(millis, never = 'never') {
   if (!millis) {
     return h('span', { class: 'soft' }, never);
   }
-  const away = Date.now() - millis;
-  const text = away < 0 ? `in ${span(-away)}` : `${span(away)} ago`;
-  return h('time', { datetime: new Date(millis).toJSON() ?? String(millis), title: new Date(millis).toLocaleString() }, text);
+  return h('time', { datetime: new Date(millis).toJSON() ?? String(millis), title: new Date(millis).toLocaleString(), 'data-millis': millis }, relative(millis));
 }
 
 /** A command to type, and a button that takes it. */
 export function command(text) {
-  const code = h('code', {}, visible(text));
   const take = async (event) => {
     const button = event.currentTarget;
     try {
       await navigator.clipboard.writeText(text);
       button.textContent = 'Copied';
     } catch {
-      getSelection().selectAllChildren(code);
+      getSelection().selectAllChildren(button.previousSibling);
       button.textContent = 'Selected';
     }
   };
-  return h('div', { class: 'command' }, code, h('button', { type: 'button', click: take, 'data-key': text }, 'Copy'));
+  return h('div', { class: 'command' }, h('code', {}, visible(text)), h('button', { type: 'button', click: take, 'data-key': text }, 'Copy'));
 }
 
 /** A path as an argument of a shell. */
@@ -129,9 +165,4 @@ export function quoted(path) {
     return `$'${bytes.replace(/[^ -~]|['\\]/g, (byte) => `\\${byte.charCodeAt(0).toString(8).padStart(3, '0')}`)}'`;
   }
   return /^[\w@%+=:,./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`;
-}
-
-/** What an item of /v1/loads does. */
-export function taskName(task) {
-  return { restore: 'Restore', change_tree: 'Permission change' }[task.operation] ?? 'Load';
 }

@@ -2,13 +2,14 @@
 
 import { Refused, get, list } from './api.js';
 import { ago, command, count, h, link, plural, quoted, size, visible } from './elements.js';
+import { remember } from './position.js';
 
 const PAGE = 200;
 const SCAN = 20000;
 const FIELDS = 'type,size,childCount,modifiedMillis,owner,group,mode,acl,aclUnreadable,mountPoint,incomplete';
 const KINDS = { directory: '\u25b8', symlink: '\u21aa', file: '' };
 
-/** A directory has no size of its own, so directories form a group that is sorted by their number of entries. */
+/** A directory has no size of its own, so directories form a group that is sorted by their number of entries, if that is known. */
 const ORDERS = {
   size: (one, other) => Number(one.type !== 'directory') - Number(other.type !== 'directory') || (one.childCount ?? one.size) - (other.childCount ?? other.size),
   modified: (one, other) => (one.modifiedMillis ?? 0) - (other.modifiedMillis ?? 0),
@@ -30,9 +31,9 @@ function matcher(filter) {
 
 function row(entry) {
   return h('tr', {},
-    h('td', {}, h('span', { class: 'kind', 'aria-hidden': 'true' }, KINDS[entry.type] ?? ''), h('a', { class: 'name', href: link('browse', entry.path) }, visible(nameOf(entry))),
+    h('td', {}, h('span', { class: 'kind', 'aria-hidden': 'true' }, KINDS[entry.type] ?? ''), h('a', { class: 'name', href: link('browse', entry.path), 'data-key': entry.path }, visible(nameOf(entry))),
       entry.mountPoint && [' ', h('span', { class: 'tag strong' }, 'mount')], entry.incomplete && [' ', h('span', { class: 'tag' }, 'incomplete')]),
-    h('td', { class: 'number' }, entry.type === 'directory' ? h('span', { class: 'soft' }, entry.childCount === null ? '' : plural(entry.childCount, 'entry', 'entries')) : size(entry.size)),
+    h('td', { class: 'number' }, entry.type === 'directory' ? h('span', { class: 'soft' }, entry.childCount === null ? 'not counted' : plural(entry.childCount, 'entry', 'entries')) : size(entry.size)),
     h('td', { class: 'number' }, ago(entry.modifiedMillis, '')),
     h('td', { class: 'wide' }, visible(`${entry.owner}:${entry.group}`)),
     h('td', { class: 'wide' }, h('code', {}, entry.mode + (entry.acl || entry.aclUnreadable ? '+' : ''))));
@@ -45,7 +46,7 @@ function heading(path, choice, key, title) {
   const descending = sort.startsWith('-');
   const next = (current ? descending : key === 'name') ? key : `-${key}`;
   return h('th', { class: key !== 'name' && 'number', 'aria-sort': current && (descending ? 'descending' : 'ascending') },
-    h('a', { href: link('browse', path, { ...choice, sort: next }) }, title), current && (descending ? ' \u2193' : ' \u2191'));
+    h('a', { href: link('browse', path, { ...choice, sort: next }), 'data-key': `sort ${key}` }, title), current && (descending ? ' \u2193' : ' \u2191'));
 }
 
 async function entryAt(path, name) {
@@ -74,10 +75,10 @@ export async function entries({ path, childCount }, choice) {
   const notes = h('div', { class: 'small', role: 'status' });
   const more = h('div', { class: 'more' });
   const found = from ? (await entryAt(path, from)).filter(matches) : [];
-  let [after, read, ended, shown] = [from, 0, false, PAGE];
+  let [after, read, ended, shown] = [from, 0, false, history.state?.shown ?? PAGE];
 
-  const readMore = async () => {
-    const limit = scans ? SCAN : PAGE;
+  const step = scans ? SCAN : PAGE;
+  const readMore = async (limit = step) => {
     const page = await list(path, { limit, fields: FIELDS, ...(after && { after }) });
     found.push(...page.filter(matches));
     [after, read, ended] = [page.at(-1)?.path ?? after, read + page.length, page.length < limit];
@@ -85,18 +86,21 @@ export async function entries({ path, childCount }, choice) {
   };
   const button = (text, action) => h('button', { type: 'button', click: async (event) => {
     event.currentTarget.disabled = true;
-    try {
-      await action();
-      draw();
-    } catch (failure) {
-      draw();
-      notes.append(h('p', { class: 'bad' }, visible(failure.message)));
+    const [rows, address] = [body.rows.length, location.hash];
+    const failure = await action().catch((caught) => caught);
+    if (location.hash !== address) {
+      return;
     }
+    remember({ read, shown });
+    draw();
+    notes.append(failure ? h('p', { class: 'bad' }, visible(failure.message)) : '');
+    // The pressed button is gone, and Tab must continue with the new rows.
+    (body.rows[rows]?.querySelector('a') ?? more.querySelector('button') ?? body.querySelector('tr:last-child a'))?.focus();
   } }, text);
   const draw = () => {
     body.replaceChildren(...sorted(found, sort).slice(0, shown).map(row));
     more.replaceChildren(...[
-      found.length > shown && button(`Show ${PAGE} more`, () => { shown += PAGE; }),
+      found.length > shown && button(`Show ${PAGE} more`, async () => { shown += PAGE; }),
       !ended && button(scans ? `Read ${count(SCAN)} more` : `Show ${PAGE} more`, readMore)].filter(Boolean));
     notes.replaceChildren(...[
       scans && !ended && h('div', { class: 'warn' }, `This covers only the ${from ? 'next' : 'first'} ${count(read)} entries by name${childCount > read ? `, of ${count(childCount)}` : ''}.`,
@@ -104,7 +108,7 @@ export async function entries({ path, childCount }, choice) {
       filter && h('p', { class: 'soft' }, `${plural(found.length, 'name matches', 'names match')}.`),
       !filter && found.length === 0 && h('p', { class: 'soft' }, from ? 'No entries at or after that name.' : 'This directory is empty.')].filter(Boolean));
   };
-  await readMore();
+  await readMore(Math.max(step, history.state?.read ?? 0));
   draw();
   return h('section', { id: 'entries', class: 'card' }, notes,
     h('table', {}, h('thead', {}, h('tr', {}, heading(path, choice, 'name', 'Name'), heading(path, choice, 'size', 'Size'), heading(path, choice, 'modified', 'Modified'),

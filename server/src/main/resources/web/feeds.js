@@ -1,7 +1,7 @@
 // The change feeds, and the recent changes of one of them.
 
 import { Refused, get } from './api.js';
-import { ago, command, count, h, quoted, show, size, span, visible } from './elements.js';
+import { ago, command, count, h, quoted, size, span, table, visible } from './elements.js';
 
 const RECENT = 50;
 
@@ -26,18 +26,14 @@ function changeRow(change) {
     h('td', { class: 'wide' }, change.type === 'file' ? size(change.size) : change.type));
 }
 
-/** A narrow screen shows the first three columns. */
-function table(heads, rows) {
-  return h('table', {}, h('thead', {}, h('tr', {}, heads.map((head, i) => h('th', { scope: 'col', class: i > 2 && 'wide' }, head)))), h('tbody', {}, rows));
-}
-
 /** A feed that the user may not read must not hide the list of feeds. */
 async function recent(path) {
   let content;
   try {
-    const { changes } = await get('/v1/changes', { path, recent: RECENT, limit: RECENT, allowStale: true });
+    // On an exact mount, each poll would otherwise list the whole subtree in the store.
+    const { changes } = await get('/v1/changes', { path, recent: RECENT, limit: RECENT, allowStale: true, syncInterval: -1, loadType: 'NEVER' });
     const rows = changes.filter((change) => change.change !== 'existing').reverse().map(changeRow);
-    content = rows.length === 0 ? h('p', { class: 'soft' }, 'No changes.') : table(['Time', 'Change', 'Path', 'Size'], rows);
+    content = rows.length === 0 ? h('p', { class: 'soft' }, 'No changes are recorded.') : table([['Time'], ['Change'], ['Path'], ['Size', 'wide']], rows);
   } catch (failure) {
     if (!(failure instanceof Refused)) {
       throw failure;
@@ -45,19 +41,15 @@ async function recent(path) {
     content = h('p', { class: 'warn' }, visible(failure.message));
   }
   return h('section', { class: 'card', id: 'changes' }, h('h2', { class: 'name' }, `Recent changes in ${visible(path)}`), content,
+    h('p', { class: 'soft small' }, 'This page starts no sync, so it shows an outside change only after a sync or an event has found it. This command also syncs what is due:'),
     command(`cadastre fs watch ${quoted(path)}`));
 }
 
-export async function feeds(main, fields, current) {
+export async function feeds({ path }) {
   const all = (await get('/v1/feeds')).feeds;
-  const sections = [h('section', { class: 'card' }, h('h1', {}, 'Feeds'), all.length === 0
-    ? [h('p', { class: 'soft' }, 'A feed records the changes below a directory. To create one:'), command('cadastre fs feed create PATH')]
-    : table(['Directory', 'Changes', 'Last change', 'Retention', 'Outside changes'], all.map(feedRow)))];
-  if (all.length > 0) {
-    sections.push(await recent(fields.path ?? all[0].path));
-  }
-  if (current()) {
-    show(main, sections.map((section) => section.textContent).join(), () => sections);
-  }
-  return true;
+  return [
+    h('section', { class: 'card' }, h('h1', {}, 'Feeds'), all.length === 0
+      ? [h('p', { class: 'soft' }, 'A feed records the changes below a directory. To create one:'), command('cadastre fs feed create PATH')]
+      : table([['Directory'], ['Changes'], ['Last change'], ['Retention', 'wide'], ['Outside changes', 'wide']], all.map(feedRow))),
+    all.length > 0 && await recent(path ?? all[0].path)];
 }

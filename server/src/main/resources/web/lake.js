@@ -1,35 +1,19 @@
 // The first view: the mounts with their freshness and their balance of requests, and the gateways.
 
-import { get } from './api.js';
+import { poll } from './api.js';
+import { caresCard } from './cares.js';
 import { balanceChart } from './charts.js';
-import { headline, perhaps, places, showCares, warningsOfAll } from './cluster.js';
-import { ago, command, count, h, link, plural, quoted, show, size, span, visible } from './elements.js';
+import { headline, pollLeader } from './cluster.js';
+import { ago, command, count, h, link, plural, quoted, size, span, table, visible } from './elements.js';
 
 const MAX_CARDS = 20;
 const REFRESH_MILLIS = 3000;
-const WAIT_MILLIS = 1000;
 
 /** A gateway announces itself every 5 seconds. */
 const SILENT_MILLIS = 20000;
 
 const EVENT_STATES = { failing: 'The source is failing.', unproven: 'No event has arrived yet.' };
 const CAUSES = { read: 'reads', open: 'opens in Python', change: 'changes', event: 'events', schedule: 'schedules', audit: 'audits', command: 'commands', probe: 'probes' };
-
-/** The requests of the open view. They start anew with each view, because the user may have changed. */
-let latest = { isShown: () => false, table: undefined, failure: undefined, request: undefined, millis: 0 };
-
-/** Each request calls all masters, and a frozen one delays it by seconds, so the page shows the last response meanwhile. */
-async function mountTable(quorum, isShown) {
-  const own = latest.isShown() ? latest : { isShown, table: undefined, failure: undefined, request: undefined, millis: 0 };
-  latest = own;
-  if (quorum.leader && !own.request && Date.now() - own.millis >= REFRESH_MILLIS) {
-    own.request = get('/v1/mounts', { state: true })
-      .then((table) => Object.assign(own, { table, failure: undefined }), (failure) => Object.assign(own, { failure }))
-      .finally(() => Object.assign(own, { request: undefined, millis: Date.now() }));
-  }
-  await Promise.race([own.request, new Promise((resume) => setTimeout(resume, WAIT_MILLIS))]);
-  return own;
-}
 
 function net(balance) {
   return balance.saved - balance.cost;
@@ -39,20 +23,20 @@ function comparison(requests) {
   return requests === 0 ? 'No more requests' : `${plural(Math.abs(requests), 'request')} ${requests < 0 ? 'more' : 'fewer'}`;
 }
 
-function summary(quorum, { table, failure }) {
+function summary(quorum, { value: known, failure }) {
   const [kind, text] = headline(quorum);
-  const balances = (table?.mounts ?? []).map((mount) => mount.state?.balance).filter(Boolean);
+  const balances = (known?.mounts ?? []).map((mount) => mount.state?.balance).filter(Boolean);
   const total = balances.reduce((sum, balance) => sum + net(balance), 0);
   let title = quorum.leader ? 'Reading the mounts\u2026' : 'No leader';
-  if (quorum.leader && table) {
-    title = table.mounts.length === 0 ? 'No store is mounted' : plural(table.mounts.length, 'mount');
+  if (known) {
+    title = known.mounts.length === 0 ? 'No store is mounted' : plural(known.mounts.length, 'mount');
     title += balances.some((balance) => balance.saved + balance.cost > 0) ? `: ${comparison(total).toLowerCase()} than with the bare ${balances.length === 1 ? 'store' : 'stores'}` : '';
   }
   return h('section', { class: 'card', role: 'status' }, h('h1', {}, title),
     h('p', { class: 'small' }, h('span', { class: `dot ${kind}` }), ' ', h('a', { href: '#/cluster', 'data-key': 'cluster' }, visible(text))),
     failure && h('p', { class: 'bad small' }, `Cannot read the mounts: ${visible(failure.message)}`),
-    table?.missingMasters?.length > 0 && h('p', { class: 'warn small' }, `The balances lack the counts of ${visible(table.missingMasters.join(', '))}.`),
-    table?.mounts.length === 0 && command('cadastre fs mount --check /lake s3://BUCKET/'));
+    known?.missingMasters?.length > 0 && h('p', { class: 'warn small' }, `The balances lack the counts of ${visible(known.missingMasters.join(', '))}.`),
+    known?.mounts.length === 0 && command('cadastre fs mount --check /lake s3://BUCKET/'));
 }
 
 function intervalCommand(path, interval) {
@@ -69,13 +53,14 @@ function facts({ path, events, options, state }) {
       + ` in the last ${span(Date.now() - comparisons.sinceMillis)}`,
     'A cache': state.exact && comparisons?.avoidableRequests > 0
       && [`would have saved up to ${plural(comparisons.avoidableRequests, 'request')} for listings and lookups`, command(intervalCommand(path, '1m'))],
-    'Last full sync': ago(state.syncedMillis),
+    'Last full sync': ago(state.syncedMillis, state.loaded ? 'unknown' : 'never'),
     Events: events && [`${count(events.changes)} received, ${count(events.missed)} missed`,
       state.lagMillis !== undefined && h('span', { class: state.lagMillis > 60000 && 'warn' }, `; lag ${span(state.lagMillis)}`),
       EVENT_STATES[events.state] && h('div', { class: 'warn' }, EVENT_STATES[events.state]),
       h('div', { class: 'soft' }, visible(events.source), ', read ', ago(events.readMillis),
         events.deliveredMillis ? [', last event ', ago(events.deliveredMillis)] : '')],
-    Size: state.files !== undefined && `${plural(state.files, 'file')}, ${size(state.bytes)}${state.loaded ? '' : ' loaded so far'}`,
+    Size: state.files !== undefined && (state.loaded ? `${plural(state.files, 'file')}, ${size(state.bytes)}`
+      : `unknown; ${plural(state.files, 'file')} and ${size(state.bytes)} are loaded so far`),
     Served: balance && `${plural(balance.listings, 'listing')}, ${plural(balance.lookups, 'lookup')}`,
     Saved: balance && `${plural(balance.saved, 'request')} (estimated)`,
     Sent: balance && (sent.map(([cause, number]) => `${count(number)} for ${CAUSES[cause] ?? visible(cause)}`).join(', ') || 'no requests'),
@@ -103,35 +88,29 @@ function cards(mounts, all) {
   const troubled = (mount) => Number(Boolean(mount.condition || mount.state?.balance?.warning));
   const ordered = [...mounts].sort((one, other) => troubled(other) - troubled(one));
   const shown = all ? ordered : ordered.slice(0, MAX_CARDS);
-  return [...shown.map(card), shown.length < mounts.length && h('p', {}, h('a', { href: '#/?all=1' }, `Show all ${count(mounts.length)} mounts`))].filter(Boolean);
+  return [...shown.map(card), shown.length < mounts.length && h('p', {}, h('a', { href: '#/?all=1' }, `Show all ${count(mounts.length)} mounts`))];
 }
 
-/** @param {number} nowMillis when the list was received */
-function gateways(list, nowMillis) {
+function gateways(list) {
   const row = (gateway) => {
-    const silent = nowMillis - gateway.seenMillis > SILENT_MILLIS;
+    const silent = Date.now() - gateway.seenMillis > SILENT_MILLIS;
     return h('tr', {},
       h('td', { class: 'name' }, h('span', { class: `dot ${silent ? 'bad' : 'good'}` }), ' ', visible(gateway.url), silent && h('span', { class: 'bad' }, ', last seen ', ago(gateway.seenMillis))),
       [gateway.store, gateway.user, gateway.version].map((text) => h('td', { class: 'wide name' }, visible(text))),
       [gateway.requests, gateway.pagesServed, gateway.pagesForwarded].map((number, i) => h('td', { class: i === 0 ? 'number wide' : 'number' }, count(number))));
   };
   const heads = [['Address'], ['Store', 'wide'], ['User', 'wide'], ['Version', 'wide'], ['Requests', 'number wide'], ['Pages served', 'number'], ['Forwarded', 'number']];
-  return h('section', { class: 'card' }, h('h2', {}, 'S3 gateways'),
-    h('table', {}, h('thead', {}, h('tr', {}, heads.map(([name, kind]) => h('th', { class: kind }, name)))), h('tbody', {}, list.map(row))));
+  return h('section', { class: 'card', id: 'gateways' }, h('h2', {}, 'S3 gateways'), table(heads, list.map(row)));
 }
 
-export async function lake(main, { all }, isShown) {
-  const quorum = await get('/v1/quorum');
-  const [warnings, mounts, loads] = await Promise.all([warningsOfAll(), mountTable(quorum, isShown), perhaps(quorum, '/v1/loads', { ended: 20 })]);
-  if (!isShown()) {
-    return false;
-  }
-  const { table } = mounts;
-  const part = places(main, ['lake', 'care', 'mounts', 'gateways']);
-  show(part.lake, `${headline(quorum)} ${mounts.millis}`, () => summary(quorum, mounts));
-  showCares(part.care, { quorum, warnings, mounts: table?.mounts, loads });
-  show(part.mounts, String(mounts.millis), () => cards(table?.mounts ?? [], all));
-  part.gateways.hidden = !table?.gateways?.length;
-  show(part.gateways, String(mounts.millis), () => gateways(table?.gateways ?? [], mounts.millis));
-  return true;
+export async function lake({ all }, pendingQuorum) {
+  const quorum = await pendingQuorum;
+  const [warnings, mounts, loads] = await Promise.all([
+    poll('/v1/warnings'), pollLeader(quorum, '/v1/mounts', { state: true }, REFRESH_MILLIS), pollLeader(quorum, '/v1/loads', { ended: 1 })]);
+  const known = mounts.value;
+  return [
+    summary(quorum, mounts),
+    caresCard({ quorum, warnings: warnings.value, mounts: known?.mounts, loads: loads.value }),
+    cards(known?.mounts ?? [], all),
+    known?.gateways.length > 0 && gateways(known.gateways)];
 }

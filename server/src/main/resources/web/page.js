@@ -1,38 +1,55 @@
-// The page: which view is shown, and what keeps it up to date.
+// The page: which view is shown, what keeps it up to date, and whether it is old.
 
-import { Refused, get, identity, isToken, setIdentity } from './api.js';
+import { Refused, forgetPolls, get, identity, isToken, setIdentity } from './api.js';
 import { browse } from './browse.js';
-import { cluster, loads } from './cluster.js';
-import { h, show, visible } from './elements.js';
+import { cluster } from './cluster.js';
+import { h, refreshTimes, show, visible } from './elements.js';
 import { feeds } from './feeds.js';
 import { lake } from './lake.js';
+import { loads } from './loads.js';
+import { pathForm } from './paths.js';
+import { leavePosition, restorePosition } from './position.js';
 import { sizes } from './sizes.js';
 import { top } from './top.js';
 
 const PERIOD_MILLIS = 1500;
-const VIEWS = { '': lake, browse, sizes, loads, feeds, top, cluster };
+const OLD_MILLIS = 10000;
+
+/** A request that is refused with one of these statuses is not repeated, unless its view is live. */
+const FINAL_STATUSES = [400, 403, 404];
+
+/**
+ * `draw` returns the contents of a view. A live view is drawn again in each period.
+ * @type {Record<string, {title: string, draw: (fields: any, quorum: Promise<any>) => Promise<any[]>, live?: boolean}>}
+ */
+const VIEWS = {
+  '': { title: 'Lake', draw: lake, live: true },
+  browse: { title: 'Browse', draw: browse },
+  sizes: { title: 'Sizes', draw: sizes },
+  loads: { title: 'Loads', draw: loads, live: true },
+  feeds: { title: 'Feeds', draw: feeds, live: true },
+  top: { title: 'Top', draw: top, live: true },
+  cluster: { title: 'Cluster', draw: cluster, live: true },
+};
 
 const main = document.getElementById('main');
-const lost = document.getElementById('lost');
+const outage = document.getElementById('outage');
 const who = document.getElementById('who');
 const dialog = /** @type {HTMLDialogElement} */ (document.getElementById('identity'));
-let shown = 0;
+
+/** The open view. Whatever arrives for an earlier one is dropped. */
+let current;
+
+/** The HTTP address of each master, as last reported. */
 let masters = {};
 
-/** `#/browse?path=/data` as the name of a view and what it is told. */
-function place() {
-  const [name, query] = location.hash.replace(/^#\/?/, '').split('?');
-  // Any other name, such as `mounts`, opens the first view.
-  return { name: Object.hasOwn(VIEWS, name) ? name : '', fields: Object.fromEntries(new URLSearchParams(query)) };
-}
-
 /** @param {boolean} rejected whether the master has refused the identity */
-function tellWho(rejected = false) {
+function showIdentity(rejected = false) {
   const me = rejected ? '' : identity();
   who.textContent = me === '' ? 'Sign in' : isToken(me) ? 'Signed in with a token' : `Signed in as ${visible(me)}`;
 }
 
-function askWho() {
+function askForIdentity() {
   if (!dialog.open) {
     dialog.querySelector('input').value = identity();
     dialog.returnValue = '';
@@ -40,93 +57,119 @@ function askWho() {
   }
 }
 
-/** The other masters have this page, too. */
-function tellLost(failure) {
-  const others = Object.entries(masters).filter(([, address]) => address !== location.host);
-  show(lost, String(failure), () => [
-    'This master is not responding. ',
-    ...(others.length ? ['Open this page on another master: ', others.map(([name, address], i) => [i ? ', ' : '', h('a', { href: `${location.protocol}//${address}/${location.hash}` }, name)])] : []),
-  ]);
-  lost.hidden = false;
+/** @param {'lost' | 'leaderless' | ''} problem */
+function showOutage(problem) {
+  const { live = false, drawnMillis } = current;
+  const old = drawnMillis > 0 && (problem === 'lost' || (live && Date.now() - drawnMillis > OLD_MILLIS));
+  const others = Object.entries(masters).filter(([, address]) => address !== location.host)
+    .map(([name, address], i) => [i ? ', ' : 'Open this page on another master: ', h('a', { href: `${location.protocol}//${address}/${location.hash}` }, name)]);
+  main.classList.toggle('old', old);
+  outage.hidden = !problem && !old;
+  show(outage, [
+    problem === 'lost' && 'This master is not responding. ',
+    problem === 'leaderless' && 'No leader. Reads and writes fail until a majority of the masters can reach each other. ',
+    old && `The page shows the state at ${new Date(drawnMillis).toLocaleTimeString()}. `,
+    problem === 'lost' && others]);
 }
 
-function fail(failure) {
-  if (failure instanceof Refused) {
-    lost.hidden = true;
-    tellWho(failure.status === 401);
-    if (failure.status === 401) {
-      askWho();
-    }
-    show(main, `failed ${failure.message}`, () =>
-      h('section', { class: 'card' }, h('h1', {}, failure.status === 404 ? 'Not found' : 'Request failed'), h('p', {}, visible(failure.message)),
-        h('p', { class: 'soft small' }, failure.code)));
-  } else {
-    tellLost(failure);
+function failureCard({ name, live, fields }, failure) {
+  return h('section', { class: 'card' }, h('h1', {}, failure.status === 404 ? 'Not found' : 'Request failed'), h('p', { class: 'name' }, visible(failure.message)),
+    failure instanceof Refused && h('p', { class: 'soft small' }, failure.code), !live && pathForm(name, fields.path ?? '/'));
+}
+
+/** Repeating a rejected identity would only fill the audit log, so the view stops. */
+function stopIfRejected(view, failure) {
+  if (failure?.status === 401 && view === current) {
+    current = undefined;
+    outage.hidden = true;
+    main.replaceChildren(failureCard(view, failure));
+    showIdentity(true);
+    askForIdentity();
   }
 }
 
-async function run(turn, view, fields) {
-  let wait = PERIOD_MILLIS;
-  while (turn === shown) {
-    try {
-      if (!document.hidden) {
-        const again = await view(main, fields, () => turn === shown);
-        lost.hidden = true;
-        tellWho();
-        if (!again) {
-          return;
-        }
-      }
-      wait = PERIOD_MILLIS;
-    } catch (failure) {
-      if (turn !== shown) {
-        return;
-      }
-      fail(failure);
-      wait = PERIOD_MILLIS * 2;
-    }
-    await new Promise((resume) => setTimeout(resume, wait));
-  }
-}
-
-function open() {
-  const { name, fields } = place();
-  const view = VIEWS[name];
-  for (const link of document.querySelectorAll('nav a')) {
-    if (link.getAttribute('href').replace(/^#\/?/, '') === name) {
-      link.setAttribute('aria-current', 'page');
-    } else {
-      link.removeAttribute('aria-current');
-    }
-  }
-  shown += 1;
-  main.replaceChildren();
-  delete main.dataset.shows;
-  run(shown, view, fields);
-}
-
-async function remember() {
+async function draw(view, quorum) {
+  let contents;
+  let failure;
   try {
-    masters = (await get('/v1/quorum')).pages ?? masters;
-  } catch {
-    // Those from before stay.
+    contents = await view.draw(view.fields, quorum);
+  } catch (caught) {
+    failure = caught;
+  }
+  stopIfRejected(view, failure);
+  if (view !== current) {
+    return;
+  }
+  if (failure instanceof Refused || (failure && !view.drawnMillis)) {
+    show(main, [failureCard(view, failure)]);
+    view.drawnMillis = 0;
+    view.finished = !view.live && FINAL_STATUSES.includes(failure.status);
+  } else if (!failure) {
+    if (!view.live) {
+      // The listeners of such a view refer to its elements, so it must not reuse others.
+      main.replaceChildren();
+    }
+    show(main, contents);
+    view.drawnMillis = Date.now();
+    view.finished = !view.live;
+    restorePosition();
   }
 }
 
-who.addEventListener('click', askWho);
+/** A view may wait long for a leader or a store, so the state of the cluster is requested beside it. */
+async function run(view) {
+  let drawing;
+  while (view === current) {
+    if (!document.hidden) {
+      const quorum = get('/v1/quorum', {}, OLD_MILLIS);
+      drawing ??= view.finished ? undefined : draw(view, quorum).finally(() => { drawing = undefined; });
+      const problem = await quorum.then(({ leader, pages }) => {
+        masters = pages;
+        return leader ? '' : 'leaderless';
+      }, (failure) => {
+        stopIfRejected(view, failure);
+        return failure instanceof Refused ? '' : 'lost';
+      });
+      await Promise.race([drawing, new Promise((resume) => setTimeout(resume, PERIOD_MILLIS))]);
+      if (view === current) {
+        showOutage(problem);
+        refreshTimes();
+      }
+    }
+    await new Promise((resume) => setTimeout(resume, PERIOD_MILLIS));
+  }
+}
+
+/** Opens the view of an address such as `#/browse?path=/data`. An unknown name opens the first view. */
+function open() {
+  const [given, query] = location.hash.replace(/^#\/?/, '').split('?');
+  const name = Object.hasOwn(VIEWS, given) ? given : '';
+  const fields = Object.fromEntries(new URLSearchParams(query));
+  for (const link of document.querySelectorAll('header nav a')) {
+    link.ariaCurrent = link.getAttribute('href') === `#/${name}` ? 'page' : null;
+  }
+  leavePosition(current !== undefined);
+  forgetPolls();
+  current = { ...VIEWS[name], name, fields, drawnMillis: 0 };
+  document.title = [fields.path && visible(fields.path), current.title, 'Cadastre'].filter(Boolean).join(' \u2013 ');
+  main.classList.remove('old');
+  main.replaceChildren(h('p', { class: 'soft', role: 'status' }, 'Loading\u2026'));
+  showIdentity();
+  run(current);
+}
+
+who.addEventListener('click', askForIdentity);
 document.getElementById('cancel').addEventListener('click', () => dialog.close());
+document.querySelector('.skip').addEventListener('click', (event) => {
+  // The address names the view, so it must not become #main.
+  event.preventDefault();
+  main.focus();
+});
 dialog.addEventListener('close', () => {
   if (dialog.returnValue === 'ok') {
     setIdentity(dialog.querySelector('input').value);
     open();
-    remember();
   }
 });
-window.addEventListener('hashchange', () => {
-  open();
-  main.focus();
-});
-tellWho();
+window.addEventListener('hashchange', open);
 open();
-remember();
-setInterval(remember, 60000);

@@ -1,7 +1,7 @@
 // Who causes load, on all masters, and the running work, which can be cancelled here.
 
 import { get, post } from './api.js';
-import { command, count, h, link, micros, short, show, span, visible } from './elements.js';
+import { command, count, h, link, micros, short, span, table, visible } from './elements.js';
 
 const ROWS = 10;
 const MAX_ROWS = 100;
@@ -77,7 +77,7 @@ function rate(value, kind) {
 }
 
 /** @param {(row: any) => Node[]} cells the name of a row, and optionally one more cell */
-function table(id, title, heads, rows, cells, extra) {
+function ranking(id, title, heads, rows, cells, extra) {
   const figures = ['Errors/s', 'Busy/s', 'Mean', 'Max', 'Time/s'];
   return h('section', { class: 'card top', id }, h('div', { class: 'row' }, h('h2', {}, title), extra),
     rows.length === 0 ? h('p', { class: 'soft' }, 'No calls.') : h('table', {},
@@ -106,30 +106,23 @@ function running(report) {
   const more = report.runningTotal > report.running.length ? ` (the oldest ${report.running.length} of ${count(report.runningTotal)})` : '';
   return h('section', { class: 'card', id: 'running' }, h('h2', {}, `Running${more}`),
     report.running.length === 0 ? h('p', { class: 'soft' }, 'No listing, diff, load or large change is running.')
-      : h('table', {}, h('thead', {}, h('tr', {}, heads.map(([head, kind]) => h('th', { scope: 'col', class: kind }, head)))), h('tbody', {}, report.running.map(workRow))));
+      : table(heads, report.running.map(workRow)));
 }
 
 /** The heaviest users, clients, operations and paths. */
-export async function top(main, { sort = 'rate', depth = '3', limit = String(ROWS) }, isShown) {
+export async function top({ sort = 'rate', depth = '3', limit = String(ROWS) }) {
   const query = { sort, depth, limit };
   const report = await get('/v1/top', query);
-  if (!isShown()) {
-    return false;
-  }
   const name = (text) => h('td', { class: 'name' }, text);
   const full = [report.users, report.clients, report.paths, report.running].some((rows) => rows.length === Number(limit));
-  // Replacing a button between the press and the release of the mouse would lose the click.
-  if (!main.querySelector('button:active, a:active')) {
-    show(main, JSON.stringify(report), () => [
-      summary(report, query),
-      running(report),
-      table('users', 'Users', ['User', 'Last call'], report.users, (row) => [name(visible(row.user)), lastCall(row)]),
-      table('clients', 'Clients', ['Host and user', 'Last call'], report.clients, (row) => [name(`${row.host} ${visible(row.user)}`), lastCall(row)]),
-      table('operations', 'Operations', ['Operation'], report.operations, (row) => [name(row.operation)]),
-      table('paths', 'Paths', ['Path'], report.paths, (row) => [name(pathLink(row.path))], choice('Depth', query, 'depth', DEPTHS)),
-      h('div', { class: 'row' }, command('cadastre top'),
-        full && Number(limit) < MAX_ROWS && h('a', { href: place(query, { limit: MAX_ROWS }), 'data-key': 'more' }, `Show up to ${MAX_ROWS} rows`)),
-    ]);
-  }
-  return true;
+  return [
+    summary(report, query),
+    running(report),
+    ranking('users', 'Users', ['User', 'Last call'], report.users, (row) => [name(visible(row.user)), lastCall(row)]),
+    ranking('clients', 'Clients', ['Host and user', 'Last call'], report.clients, (row) => [name(`${row.host} ${visible(row.user)}`), lastCall(row)]),
+    ranking('operations', 'Operations', ['Operation'], report.operations, (row) => [name(row.operation)]),
+    ranking('paths', 'Paths', ['Path'], report.paths, (row) => [name(pathLink(row.path))], choice('Depth', query, 'depth', DEPTHS)),
+    h('div', { class: 'row' }, command('cadastre top'),
+      full && Number(limit) < MAX_ROWS && h('a', { href: place(query, { limit: MAX_ROWS }), 'data-key': 'more' }, `Show up to ${MAX_ROWS} rows`)),
+  ];
 }

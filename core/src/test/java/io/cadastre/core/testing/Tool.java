@@ -17,6 +17,7 @@ import java.util.stream.Stream;
  * from {@link #path}. scripts/lib/test-tools.sh searches the same places.
  */
 public enum Tool {
+  AXE_CORE("axe-core; .ci/run installs it"),
   AZURITE("azurite-blob; scripts/test --stores --store azurite installs it"),
   CEPH("radosgw; scripts/test --stores --store ceph installs it"),
   CHROMIUM("chromium"),
@@ -75,6 +76,8 @@ public enum Tool {
   private Optional<Path> search() {
     Stream<Path> candidates =
         switch (this) {
+          case AXE_CORE ->
+              Stream.of(installed("node_modules/axe-core/axe.min.js")).filter(Files::exists);
           case AZURITE -> server("bin/azurite-blob");
           case CEPH -> server("usr/bin/radosgw");
           case CHROMIUM -> inPath("chromium", "chromium-browser");

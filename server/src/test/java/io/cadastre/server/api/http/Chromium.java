@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * The installed Chromium without a window, driven by its DevTools protocol. It reaches this machine
@@ -36,7 +37,7 @@ public final class Chromium implements AutoCloseable {
   private final Map<Long, CompletableFuture<Map<?, ?>>> answers = new ConcurrentHashMap<>();
   private long last;
 
-  public Chromium(String address) throws Exception {
+  public Chromium(String address, String... options) throws Exception {
     profile = Files.createTempDirectory("chromium");
     List<String> command =
         new ArrayList<>(
@@ -55,6 +56,7 @@ public final class Chromium implements AutoCloseable {
     if (System.getProperty("user.name").equals("root")) {
       command.add("--no-sandbox");
     }
+    command.addAll(List.of(options));
     command.add(address);
     process =
         new ProcessBuilder(command)
@@ -111,35 +113,75 @@ public final class Chromium implements AutoCloseable {
         answer.orTimeout(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS).join().get("result");
   }
 
-  /** What an expression gives on the page; null if it fails. */
+  /** The value of an expression or of its promise; null if it fails. */
   Object value(String expression) {
     Map<?, ?> answer =
         send(
             "Runtime.evaluate",
-            Json.object().put("expression", expression).put("returnByValue", true));
+            Json.object()
+                .put("expression", expression)
+                .put("returnByValue", true)
+                .put("awaitPromise", true));
     // There is no answer while the page is being loaded.
     return answer == null ? null : ((Map<?, ?>) answer.get("result")).get("value");
   }
 
   /** Waits until an expression is true. */
   public void waitFor(String expression) {
-    await(expression).atMost(Waits.TIMEOUT).until(() -> Boolean.TRUE.equals(value(expression)));
+    try {
+      await().atMost(Waits.TIMEOUT).until(() -> Boolean.TRUE.equals(value(expression)));
+    } catch (ConditionTimeoutException e) {
+      throw new AssertionError(expression + " is not true for:\n" + text("body"), e);
+    }
+  }
+
+  /** Waits until an element contains this text. */
+  void waitForText(String selector, String text) {
+    waitFor(elements(selector) + ".some(one => one.textContent.includes(" + literal(text) + "))");
+  }
+
+  /** The text of all such elements, one on each line. */
+  String text(String selector) {
+    return (String) value(elements(selector) + ".map(one => one.textContent).join('\\n')");
+  }
+
+  private static String elements(String selector) {
+    return "[...document.querySelectorAll(" + literal(selector) + ")]";
+  }
+
+  private static String literal(String text) {
+    return Json.object().put("text", text).toString().replaceFirst("\\{\"text\":(.*)}", "$1");
   }
 
   /** Waits for an element with this text, and clicks it. */
   void click(String selector, String text) {
-    String element =
-        "[...document.querySelectorAll('"
-            + selector
-            + "')].find(one => one.textContent === "
-            + Json.object().put("text", text).toString().replaceFirst("\\{\"text\":(.*)}", "$1")
-            + ")";
+    String element = elements(selector) + ".find(one => one.textContent === " + literal(text) + ")";
     // In one step, as the page may be drawn anew between two.
     waitFor(element + ".click(), true");
   }
 
-  /** Presses and releases a key, as on a keyboard. */
-  void press(String key, int code) {
+  /** Replaces the text of the focused field. */
+  void type(String text) {
+    value("document.activeElement.select()");
+    send("Input.insertText", Json.object().put("text", text));
+  }
+
+  /** Sets the width of the viewport, and the color scheme: light or dark. */
+  void emulate(int width, String scheme) {
+    send(
+        "Emulation.setDeviceMetricsOverride",
+        Json.object()
+            .put("width", width)
+            .put("height", 800)
+            .put("deviceScaleFactor", 1)
+            .put("mobile", false));
+    Json feature = Json.object().put("name", "prefers-color-scheme").put("value", scheme);
+    send("Emulation.setEmulatedMedia", Json.object().put("features", List.of(feature)));
+  }
+
+  /** Presses and releases Tab, Enter or Escape. */
+  void press(String key) {
+    int code = Map.of("Tab", 9, "Enter", 13, "Escape", 27).get(key);
     for (String type : List.of("rawKeyDown", "char", "keyUp")) {
       send(
           "Input.dispatchKeyEvent",

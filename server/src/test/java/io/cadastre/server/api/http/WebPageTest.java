@@ -43,7 +43,6 @@ import org.junit.jupiter.api.io.TempDir;
 class WebPageTest {
   private static final String MARKUP = "<img src=x onerror=\"window.ran=1\">";
   private static final int MAX_BYTES = 100 << 10;
-  private static final int ENTER = 13;
 
   // m1, m2 and m3.
   private static final int SERVED = 0;
@@ -65,12 +64,6 @@ class WebPageTest {
         .isLessThan(MAX_BYTES);
   }
 
-  private static void typeName(Chromium browser, String name) {
-    browser.value("document.getElementById('who').click()");
-    browser.waitFor("document.activeElement.name === 'identity'");
-    browser.value("document.activeElement.value = '" + name + "'");
-  }
-
   /** The code of a warning selects its command, and its text does not. */
   private static void checkTheCommandsOfWarnings(Chromium browser) {
     browser.value("import('./cares.js').then(module => window.problems = module.cares)");
@@ -78,12 +71,10 @@ class WebPageTest {
     String problems =
         "problems({warnings: {unknown: {m3: 'frozen'}, warnings: ["
             + "{masters: ['m1', 'm2'], code: 'CERTIFICATE_EXPIRING', text: 'a backup disk'},"
-            + "{masters: ['m2'], text: 'a certificate'}]}, loads: {schedules: [], loads: ["
-            + "{operation: 'restore', taskId: 7, path: '/a', state: 'FAILED', endedMillis: 1}]}})";
+            + "{masters: ['m2'], text: 'a certificate'}]}})";
     assertThat(browser.value(problems + ".map(p => p.text + ' | ' + p.command)"))
         .isEqualTo(
             List.of(
-                "Restore 7 of /a ended with FAILED:  | cadastre fs sync-status 7",
                 "m1, m2: a backup disk | cadastre security check",
                 "m2: a certificate | cadastre report",
                 "m3: Cannot read this master's warnings: frozen | cadastre health"));
@@ -109,13 +100,6 @@ class WebPageTest {
     }
   }
 
-  private static void checkARejectedSignIn(Chromium browser) {
-    typeName(browser, "cad_wrong");
-    browser.press("Enter", ENTER);
-    browser.waitFor("document.querySelector('h1')?.textContent === 'Request failed'");
-    assertThat(browser.value("document.getElementById('who').textContent")).isEqualTo("Sign in");
-  }
-
   private static void checkTheChartOfSizes(Chromium browser) {
     String rows =
         "[...document.querySelectorAll('.sizes tbody tr')].map(row => row.cells[0].textContent + ' '"
@@ -124,7 +108,7 @@ class WebPageTest {
     browser.click(".sizes a", "data/");
     browser.waitFor("document.querySelector('.sizes a')?.textContent === 'in/'");
     assertThat(browser.value(rows))
-        .isEqualTo(List.of("in/ 100% 4.0 KB", "private/ no access 0% 0 B"));
+        .isEqualTo(List.of("in/ 100% 4.0 KB", "private/ no access 0% unknown"));
     browser.value("location.hash = '#/sizes?path=/data/in&bars=1'");
     browser.waitFor("document.querySelector('.sizes .others') !== null");
     assertThat(browser.value(rows))
@@ -203,15 +187,15 @@ class WebPageTest {
 
       browser.waitFor(
           "/0 listings, 100 lookups/.test(document.querySelector('.mount').textContent)"
-              + " && document.querySelector('#part-gateways td') !== null");
+              + " && document.querySelector('#gateways td') !== null");
       assertThat((String) browser.value("document.querySelector('.mount').textContent"))
           .contains(
               path, "cached: outside changes need a manual sync", "fewer than with the bare store");
       assertThat(
               browser.value(
-                  "[...document.querySelectorAll('.mount:first-child rect.saved')].some(bar => bar.getBBox().height > 20)"))
+                  "[...document.querySelectorAll('.mount rect.saved')].some(bar => bar.getBBox().height > 20)"))
           .isEqualTo(true);
-      assertThat((String) browser.value("document.querySelector('#part-gateways').textContent"))
+      assertThat((String) browser.value("document.querySelector('#gateways').textContent"))
           .contains(MARKUP, "1,234");
       assertThat(browser.value("document.querySelectorAll('main img').length + (window.ran ?? 0)"))
           .isEqualTo(0L);
@@ -254,6 +238,35 @@ class WebPageTest {
     }
   }
 
+  private static void checkAnOutage(Chromium browser, MasterCluster cluster) {
+    cluster.makeLeader(KILLED);
+    browser.click("header a", "Cluster");
+    browser.waitForText("h1", "m2 is the leader; all 3 masters are healthy");
+    cluster.kill(KILLED);
+    browser.waitForText(".cares", "m2 is unreachable, and has been for at least");
+    String silence =
+        "Number(document.querySelector('.cares').textContent.match(/at least (\\d+) s/)[1])";
+    browser.waitFor(silence + " > " + browser.value(silence));
+
+    cluster.kill(KILLED_NEXT);
+    browser.waitForText("h1", "No leader");
+    browser.click("header a", "Lake");
+    browser.waitForText("h1", "No leader");
+    browser.click("header a", "Browse");
+    browser.waitFor("document.title.startsWith('Browse')");
+    browser.waitForText("#outage", "No leader");
+    assertThat(browser.text("main")).containsAnyOf("Loading", "Request failed");
+
+    browser.click("header a", "Cluster");
+    browser.waitForText("h1", "No leader");
+    cluster.kill(SERVED);
+    browser.waitForText("#outage", "This master is not responding. The page shows the state at");
+    assertThat(browser.text("#outage a")).isEqualTo("m2\nm3");
+    assertThat(browser.value("getComputedStyle(document.querySelector('main')).filter"))
+        .isEqualTo("grayscale(1)");
+    PageChecks.assertUsable(browser);
+  }
+
   @Test
   void thePageNamesOnlyWarningCodesThatExist() throws IOException {
     String script = Files.readString(Path.of("src/main/resources/web/cares.js"));
@@ -267,7 +280,7 @@ class WebPageTest {
   }
 
   @Test
-  @Needs(Tool.CHROMIUM)
+  @Needs({Tool.CHROMIUM, Tool.AXE_CORE})
   void showsWhoLeadsAndNamesAsTextAndSignsInOnEnter(@TempDir Path directory) throws Exception {
     Map<String, String> http =
         Map.of("cadastre.master.http.enabled", "true", "cadastre.master.ufs.deadline", "10m");
@@ -290,16 +303,14 @@ class WebPageTest {
             "document.querySelector('h1')?.textContent.endsWith('3 masters are healthy')");
         browser.waitFor(
             "/^Activity of m1.* in the last"
-                + " hour/.test(document.querySelector('#part-charts').textContent)");
+                + " hour/.test(document.querySelector('#charts').textContent)");
 
         checkTheCommandsOfWarnings(browser);
         checkTheWarningsOfOtherMasters(browser, cluster);
-        checkARejectedSignIn(browser);
 
-        typeName(browser, "ann");
-        browser.press("Enter", ENTER);
-        browser.waitFor("document.getElementById('who').textContent === 'Signed in as ann'");
-        typeName(browser, "bob");
+        PageChecks.signIn(browser, "ann");
+        browser.waitForText("#who", "Signed in as ann");
+        PageChecks.typeIdentity(browser, "bob");
         browser.click("dialog button", "Cancel");
         browser.waitFor("!document.getElementById('identity').open");
 
@@ -308,7 +319,7 @@ class WebPageTest {
         browser.waitFor("location.hash.endsWith('data')");
         browser.waitFor("document.querySelector('td a')?.textContent === 'in'");
         browser.value("document.querySelector('td a').focus()");
-        browser.press("Enter", ENTER);
+        browser.press("Enter");
         browser.waitFor("document.querySelectorAll('td a').length === 3");
         assertThat(browser.value("[...document.querySelectorAll('td a')].map(a => a.textContent)"))
             .isEqualTo(List.of(MARKUP, "a\\u202eb", "x".repeat(255)));
@@ -324,16 +335,7 @@ class WebPageTest {
         checkFeeds(browser, cluster);
 
         checkTheLake(browser, cluster);
-        browser.click("header a", "Cluster");
-        browser.waitFor("document.querySelectorAll('tbody .dot.good').length === 3");
-        cluster.kill(KILLED);
-        browser.waitFor(
-            "document.querySelector('.cares')?.textContent.includes('m2 is unreachable')");
-        cluster.kill(KILLED_NEXT);
-        browser.waitFor("document.querySelector('h1')?.textContent.startsWith('No leader')");
-        cluster.kill(SERVED);
-        browser.waitFor(
-            "document.getElementById('lost').textContent.startsWith('This master is not responding')");
+        checkAnOutage(browser, cluster);
       }
     }
   }

@@ -62,7 +62,7 @@ final class HttpExamples {
     get("/v1/wait?path=/d/f");
     get("/v1/list?path=/d");
     get("/v1/count?path=/d");
-    get("/v1/count?path=/d&largest=2&skipUnreadable");
+    get("/v1/count?path=/d&largest=2&skipUnreadable&skipSync");
     post("/v1/rename", "{'source':'/d/f','destination':'/d/g'}");
     post("/v1/delete", "{'path':'/d/g'}");
     send(request("/v1/status?path=/d/g"), 404);

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.cadastre.client.AttributeChanges;
 import io.cadastre.client.CallerIdentity;
 import io.cadastre.client.CompleteOptions;
+import io.cadastre.client.CountOptions;
 import io.cadastre.client.DeleteOptions;
 import io.cadastre.client.DirectoryOptions;
 import io.cadastre.client.FileOptions;
@@ -441,6 +442,7 @@ class S3MarkersTest extends AbstractMountedBucketTest {
         .toList()
         .forEach(CompletableFuture::join);
 
-    assertThat(client.getStatus("/m/t").value().getChildCount()).isEqualTo(writers);
+    CountOptions known = CountOptions.DEFAULT.withSkipSync(true);
+    assertThat(client.count("/m/t", known).value().getFiles()).isEqualTo(writers);
   }
 }

@@ -443,6 +443,6 @@ class S3MarkersTest extends AbstractMountedBucketTest {
         .forEach(CompletableFuture::join);
 
     CountOptions known = CountOptions.DEFAULT.withSkipSync(true);
-    assertThat(client.count("/m/t", known).value().getFiles()).isEqualTo(writers);
+    assertThat(client.count("/m/t", known).value().getDirectories()).isEqualTo(1 + writers);
   }
 }

@@ -23,9 +23,8 @@
 
 (defn- same-inode? [expected seen]
   (let [same? #(or (unknown? (get expected %)) (= (get expected %) (get seen %)))]
-    (and (= (dissoc expected :id :change :children) (dissoc seen :id :change :children :maybe-synced?))
-         ;; A mount leaves out the child count of a directory that it has never listed: -1, or null over HTTP.
-         (or (same? :children) (unknown? (or (:children seen) -1)))
+    (and (= (dissoc expected :id :change :children) (dissoc seen :id :change :children :maybe-synced? :uncounted?))
+         (or (:uncounted? seen) (= (:children expected) (:children seen)))
          (same? :id)
          (or (same? :change)
              (and (:maybe-synced? seen) (< (:change expected) (:change seen)))))))

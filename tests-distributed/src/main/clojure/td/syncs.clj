@@ -72,6 +72,15 @@
     :list (assoc event :answer (into {} (for [[k inode] answer] [k (change event (if recursive? k (str path "/" k)) inode)])))
     event))
 
+(defn allow-unknown-counts
+  "The history in which the directories of a mount that show no child count (-1, or null over HTTP) are marked :uncounted?."
+  [mount-point history]
+  (let [mark (fn [_ path inode]
+               (cond-> inode
+                 (and (= :dir (:kind inode)) (neg? (or (:children inode) -1)) (region-of [mount-point] path))
+                 (assoc :uncounted? true)))]
+    (mapv #(update-inodes mark %) history)))
+
 (defn allow-anywhere
   "The history in which all directories of a mount are marked :maybe-synced?, for runs in which its store fails."
   [mount-point history]

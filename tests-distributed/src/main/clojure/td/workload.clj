@@ -121,7 +121,7 @@
    :load (gen/each-thread (mapcat file-steps (range)))
    :final (cons {:f :list :value {:path "/" :recursive? true}}
                 (map (fn [path] {:f :stat :value {:path path}}) ["/" mounted/mount-point tree incoming unique]))
-   :checkers {:replay (fn [test history] (checker/replayed test (syncs/allow regions history)))
+   :checkers {:replay (fn [test history] (checker/replayed test (syncs/allow regions (syncs/allow-unknown-counts mounted/mount-point history))))
               :operation-ids checker/answered-once
               :settled checker/settled
               :store checker/store-agrees
@@ -148,7 +148,10 @@
                               (gen/on-threads (complement mount-writer?) (gen/stagger 1/50 mixed-load)))
                :paced? true)
         (update :checkers assoc
-                :replay (fn [test history] (checker/replayed test (syncs/allow-anywhere mounted/mount-point history)))
+                :replay (fn [test history] (->> history
+                                                (syncs/allow-unknown-counts mounted/mount-point)
+                                                (syncs/allow-anywhere mounted/mount-point)
+                                                (checker/replayed test)))
                 :store checker/store-agrees))))
 
 ;; ---- register: one attempt per operation, compare and set, a few keys at a time

@@ -123,6 +123,8 @@
     (is (true? (valid? delete (stat "/data/t/d0/e/x" 7 7) (stat "/data/t/d1" 5 5) (stat "/data/t" 3 5 :children 2)
                        (stat "/data/unique" 10 10) (stat "/other" 11 11) (file 8))))
     (is (true? (valid? delete (stat "/data/t" 3 5 :children -1) (stat "/data/t/d1" 5 5 :children nil))) "never listed")
+    (is (false? (valid? delete (stat "/other" 11 11 :children -1))) "no count outside the mount")
+    (is (false? (valid? delete (stat "/data/t" 3 5 :children 1))) "a wrong count")
     (is (true? (valid? kill delete (stat "/data/t/d0/e/x" 7 21))))
     (is (true? (valid? kill delete (move 150 22) (stat "/data/t/d1/e/x" 7 21))) "moved after the sync")
     (is (true? (valid? kill (setattr {:mtime 5000}) (stat "/data/t/d0/e/x" 7 21))))

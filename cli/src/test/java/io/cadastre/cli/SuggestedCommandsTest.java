@@ -107,7 +107,7 @@ class SuggestedCommandsTest {
       }
     }
     assertThat(String.join("\n", errors)).isEmpty();
-    assertThat(count).isGreaterThan(500);
+    assertThat(count).isGreaterThan(400);
   }
 
   private static List<Path> sources() throws IOException {

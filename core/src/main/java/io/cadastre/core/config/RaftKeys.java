@@ -36,7 +36,7 @@ public interface RaftKeys {
       key("cadastre.master.fitness.timeout", DurationType.between("500ms", "10m"))
           .defaultValue("3s")
           .doc(
-              "How long a [fitness check](../operating/fitness.md) must fail before the master is"
+              "How long a [fitness check](../operating/monitoring.md#fitness) must fail before the master is"
                   + " unfit to lead. Some checks wait up to three times as long. Unless you set this key,"
                   + " it is at least three times the upper bound of the election timeout. Use the"
                   + " same value on every master.");
@@ -45,7 +45,7 @@ public interface RaftKeys {
       key("cadastre.master.fitness.disabled", ValueTypes.anyOf(FitnessCheck.class))
           .defaultValue("none")
           .doc(
-              "The [fitness checks](../operating/fitness.md) that this master does not run. With"
+              "The [fitness checks](../operating/monitoring.md#fitness) that this master does not run. With"
                   + " `store`, it sends no probes to the stores. Use the same value on every master.");
 
   ConfigKey<Long> RAFT_SEGMENT_SIZE =

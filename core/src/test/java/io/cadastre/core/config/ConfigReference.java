@@ -75,7 +75,7 @@ final class ConfigReference {
 
       ### Text files
 
-      These rules apply to the configuration, the [group file](../operating/users.md#a-group-file) and the gateway's
+      These rules apply to the configuration, the [group file](../operating/security.md#groups) and the gateway's
       [key file](../clients/gateway.md#keys-and-permissions). An error names the file, the line and the cause.
 
       - **Encoding**: UTF-8, or UTF-16 with a byte order mark. This also applies to a file with a token or a secret, from which only

@@ -66,7 +66,7 @@ public interface CallMetricNames {
       ADMISSION
           .counter("cadastre.admission.refused", "limit", "reason")
           .unit("calls")
-          .advice("If it rises, see [Fair shares](../operating/load.md#fair-shares).")
+          .advice("If it rises, see [Fair shares](../operating/monitoring.md#fair-shares).")
           .help(
               "Calls and listings that failed with BUSY. The reason is `queue_full` or `timeout`.");
 
@@ -80,7 +80,7 @@ public interface CallMetricNames {
           .unit("bytes")
           .help(
               "Memory for large requests and for responses that clients have not read. The"
-                  + " [memory budget](../operating/memory.md) limits both.");
+                  + " [memory budget](../operating/sizing.md#memory-budget) limits both.");
   MetricName HTTP_CONNECTIONS_DROPPED =
       HTTP.counter("cadastre.http.connections.dropped", "reason")
           .unit("connections")

@@ -26,7 +26,7 @@ public interface ProcessMetricNames {
       HEALTH
           .gauge("cadastre.fitness.problems", "check")
           .unit("problems")
-          .advice("Above 0, see [Fitness](../operating/fitness.md#the-checks).")
+          .advice("Above 0, see [Fitness](../operating/monitoring.md#fitness).")
           .help("Problems that this fitness check finds on this master.");
   MetricName FITNESS_HANDOVERS =
       HEALTH
@@ -71,7 +71,7 @@ public interface ProcessMetricNames {
           .unit("bytes")
           .help(
               "The estimated memory of each structure in the [memory"
-                  + " budget](../operating/memory.md).");
+                  + " budget](../operating/sizing.md#memory-budget).");
   MetricName MEMORY_LIMIT_BYTES =
       PROCESS
           .gauge("cadastre.memory.limit.bytes", "bound")
@@ -81,7 +81,7 @@ public interface ProcessMetricNames {
       PROCESS
           .counter("cadastre.memory.disconnects")
           .unit("disconnects")
-          .advice("If it rises, a client [does not read](../operating/memory.md#unread-responses).")
+          .advice("If it rises, a client [does not read](../operating/sizing.md#unread-responses).")
           .help("Streams and connections that were closed to free the memory that they held.");
   MetricName JVM_GC_MILLIS =
       PROCESS

@@ -1,9 +1,10 @@
 """Chooses the request with which `open` checks an object: a GET that the reader needs anyway, a HEAD, or none.
 
-It sends none for a version that was verified in the last second, or for a columnar file for which `isfile` has just been true, as in
-PyArrow. On an exact mount, both need a recent listing. There, a listed object needs no HEAD if it is small or the listing has answered its
-status, and `cat`, `cat_ranges` and `get` send only their GETs. An empty object, `version_aware` and unknown arguments always cost a HEAD.
-With `length_check=False`, an append blob is identified by its creation time, and read up to the length that it had at `open`.
+It sends none for a version that was verified in the last second, or for a columnar file for which `isfile` has just been true, as
+in PyArrow. On an exact mount, both need a recent listing. There, a listed object needs no HEAD if it is small or the listing has
+answered its status, and `cat`, `cat_ranges` and `get` send only their GETs. An empty object, `version_aware` and unknown
+arguments always cost a HEAD. With `length_check=False`, an append blob is identified by its creation time, and read up to the
+length that it had at `open`.
 """
 
 import time

@@ -111,9 +111,11 @@ public final class UpgradedMounts {
     }
     if (mount.hasEvents()) {
       String state = mount.getEvents().getState();
-      return state.equals("working")
-          ? Optional.empty()
-          : Optional.of("its store events are " + state);
+      if (!state.equals("working")) {
+        return Optional.of("its store events are " + state);
+      }
+      return Optional.of("the events of HDFS keep it exact")
+          .filter(_ -> !neverExpires && mount.getStoreUri().startsWith("hdfs:"));
     }
     return neverExpires ? Optional.empty() : Optional.of("no cache was chosen");
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.cadastre.cli.mount.UpgradedMounts;
 import io.cadastre.client.ListOptions;
 import io.cadastre.client.ListStream;
 import io.cadastre.client.MetadataClient;
@@ -70,6 +71,15 @@ class HdfsBarrierTest {
     assertThat(requestsOf(() -> listed("t", true))).isEqualTo(1);
     assertThat(requestsOf(() -> listed("t/p1", false))).isEqualTo(1);
     assertThat(listed("t", true)).isEqualTo(stored("t", true));
+  }
+
+  @Test
+  void theUpgradeCheckNamesTheMountUnlessItsOwnerChoosesACache() {
+    mountWithEvents("/m");
+    assertThat(UpgradedMounts.of(client)).singleElement().matches(UpgradedMounts.Change::exact);
+
+    client.setPolicy("/m", Map.of("cadastre.user.file.metadata.sync.interval", "-1"));
+    assertThat(UpgradedMounts.of(client)).isEmpty();
   }
 
   @Test

@@ -58,6 +58,7 @@ class ConfigKeysTest {
       cadastre.master.metadata.sync.executor.pool.size = max(4, cores)
       cadastre.master.metadata.sync.access.pool.size = 10 x usable cores, from 160 to 4096
       cadastre.master.metadata.sync.read.ahead = 16
+      cadastre.master.metadata.sync.scope.max.age = 10m
       cadastre.master.metadata.sync.ufs.prefetch.pool.size = 10 x usable cores, from 160 to 4096
       cadastre.master.metadata.sync.status.cache.max.entries = 8% of the heap budget / 300 bytes
       cadastre.master.metadata.sync.directories.in.memory = 100000
@@ -68,7 +69,7 @@ class ConfigKeysTest {
       cadastre.master.metadata.sync.deletes.spill.max = 1GB
       cadastre.master.metadata.sync.batch.records = 2000
       cadastre.master.metadata.sync.rest = 0.25
-      cadastre.master.ufs.threads = 8 x usable cores, from 32 to 512
+      cadastre.master.ufs.threads = 8 x usable cores, from 256 to 512
       cadastre.master.ufs.deadline = 30s
       cadastre.master.ufs.breaker.failures = 5
       cadastre.master.ufs.breaker.window = 5m

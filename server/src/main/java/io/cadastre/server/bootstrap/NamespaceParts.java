@@ -44,13 +44,7 @@ record NamespaceParts(
       MasterExecutors executors,
       Metrics metrics) {
     MasterRole role = following.role();
-    ListViews views =
-        new ListViews(
-            Admission.Settings.of(Limit.VIEWS, configuration),
-            configuration.get(ConfigKeys.LIST_VIEW_IDLE),
-            configuration.get(ConfigKeys.LIST_VIEW_LIFE),
-            TimeSource.system(),
-            metrics);
+    ListViews views = listViews(configuration, metrics);
     ServedReads counted =
         new ServedReads(
             balances.own(), syncs.sync().freshness(null).rules(), ufs.mounted()::pageEntries);
@@ -115,6 +109,15 @@ record NamespaceParts(
         new SyncCommands(role, changes.resolver(), syncs.sync(), overview),
         views,
         mounts);
+  }
+
+  private static ListViews listViews(Configuration configuration, Metrics metrics) {
+    return new ListViews(
+        Admission.Settings.of(Limit.VIEWS, configuration),
+        configuration.get(ConfigKeys.LIST_VIEW_IDLE),
+        configuration.get(ConfigKeys.LIST_VIEW_LIFE),
+        TimeSource.system(),
+        metrics);
   }
 
   private static OperationFactory.Parts operationParts(

@@ -2,6 +2,7 @@ package io.cadastre.server.model;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import io.cadastre.client.CountOptions;
 import io.cadastre.client.MountOptions;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.journal.apply.AppliedView;
@@ -150,6 +151,8 @@ final class Bucket implements AutoCloseable {
   void awaitMirrored() {
     long giveUp = world.scheduler.now() + World.PATIENCE_NANOS;
     while (!differences().isEmpty() && world.scheduler.now() < giveUp) {
+      // This count syncs nothing, but the background sync follows only what is read.
+      world.client.count(MOUNT, CountOptions.DEFAULT.withSkipSync(true));
       world.scheduler.sleep(POLL_NANOS);
     }
     checkMirrored(Invariant.CONVERGENCE);

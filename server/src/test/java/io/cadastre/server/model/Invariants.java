@@ -42,7 +42,7 @@ final class Invariants {
     EVENTS(
         "A source that stops is noticed within five minutes, and a healthy one raises no alarm."),
     CONVERGENCE(
-        "Without any access, the namespace catches up with the changes that events report."),
+        "While only its totals are read, the namespace catches up with the changes that events report."),
     LARGE_CHANGES(
         "A rename or delete in steps is complete if it succeeds, is undone if it fails, and keeps"
             + " one complete side of a rename if it is given up."),

@@ -3,7 +3,7 @@ from dataclasses import dataclass
 from math import inf
 from typing import NamedTuple, Optional
 
-STORES = ["bucket", "hdfs", "disk"]
+STORES = ["bucket", "hdfs", "hdfs-events", "disk"]
 CHANGES = ["create", "rename", "delete"]
 OPERATIONS = ["status", "absent", "list", "glob", "recursive", "du", "open", *CHANGES]
 
@@ -20,6 +20,10 @@ HEADER = ("| Store | Tree | Interface | Operation | Own client | Results | Own, 
           "| Cadastre's requests | Problem |\n|---|---|---|---|---|---:|---:|---:|---:|---:|---:|---|")
 
 
+def kind_of(store: str) -> str:
+    return store.partition("-")[0]
+
+
 class Cell(NamedTuple):
     store: str
     interface: str
@@ -28,10 +32,10 @@ class Cell(NamedTuple):
     def exists(self) -> bool:
         """The command line reads and writes contents only on a disk."""
         needs_disk = self.interface == "command" and self.operation in ("open", "create")
-        return self.store in INTERFACES[self.interface][1] and (self.store == "disk" or not needs_disk)
+        return kind_of(self.store) in INTERFACES[self.interface][1] and (self.store == "disk" or not needs_disk)
 
     def own_client(self) -> str:
-        return INTERFACES[self.interface][1][self.store]
+        return INTERFACES[self.interface][1][kind_of(self.store)]
 
 
 class Figures(NamedTuple):

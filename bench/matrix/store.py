@@ -10,6 +10,7 @@ from typing import Iterator, Optional
 from urllib.error import HTTPError
 from urllib.request import ProxyHandler, Request, build_opener
 
+from .cells import kind_of
 from .tree import Tree
 from .worker import Worker
 
@@ -41,7 +42,7 @@ class Store(ExitStack):
         self.name, self.mount, self._java, self._scratch = name, f"/{name}", java, scratch
         self._master = f"http://{os.environ['MATRIX_MASTER']}/v1"
         self._workers: dict[tuple[str, bool], Worker] = {}
-        self._server = self._own([*java, "io.cadastre.stores.matrix.StoreWorker", name, str(scratch / name)])
+        self._server = self._own([*java, "io.cadastre.stores.matrix.StoreWorker", kind_of(name), str(scratch / name)])
 
     def _own(self, command: list[str]) -> Worker:
         return self.enter_context(closing(Worker(command, self._scratch / "workers.log")))
@@ -52,8 +53,9 @@ class Store(ExitStack):
         endpoint = f"http://127.0.0.1:{described['port']}"
         os.environ.update(AWS_ENDPOINT_URL=endpoint, WEBHDFS_PORT=str(described["port"]))
         self.call("write", "start", "0")
+        options = described["options"] | ({"hdfs.events": "true"} if self.name == "hdfs-events" else {})
         request_until_ready(f"{self._master}/mounts",
-                            {"path": self.mount, "storeUri": self.uri, "writable": True, "options": described["options"]})
+                            {"path": self.mount, "storeUri": self.uri, "writable": True, "options": options})
         if with_gateway:
             gateway = os.environ["MATRIX_GATEWAY"]
             settings = {"port": gateway.rpartition(":")[2], "keys.file": self._scratch / "keys", "s3.endpoint": endpoint}
@@ -65,7 +67,7 @@ class Store(ExitStack):
         """Each side has its own process, so that neither collects the other's garbage."""
         if (kind, is_own) not in self._workers:
             self._workers[kind, is_own] = self._own({
-                "java": [*self._java, "io.cadastre.stores.matrix.ClientWorker", self.name],
+                "java": [*self._java, "io.cadastre.stores.matrix.ClientWorker", kind_of(self.name)],
                 "fsspec": [sys.executable, "-m", "matrix.fsspec_worker"],
                 "command": [sys.executable, "-m", "matrix.command_worker", *self._java, "org.apache.hadoop.fs.FsShell",
                             "-fs", self.uri]}[kind])

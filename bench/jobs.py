@@ -79,7 +79,7 @@ NEEDS = {"spark_overwrite": "spark_write", "delta_scan": "delta_write", "iceberg
 # The most requests on the mount that caches. Those of a write depend on the timing of background syncs, and have some room.
 CACHED_LIMITS = {
     "cadastre": {"duckdb_scan": 400, "pyarrow_scan": 401, "dask_scan": 802, "opens": 1000, "loader": 400, "zarr_scan": 259,
-                 "cat": 300, "duckdb_wide": 2, "pyarrow_wide": 3, "spark_scan": 1203, "spark_wide": 9, "spark_discovery": 2,
+                 "cat": 300, "duckdb_wide": 3, "pyarrow_wide": 3, "spark_scan": 1203, "spark_wide": 9, "spark_discovery": 2,
                  "delta_scan": 63, "iceberg_scan": 74, "trino_scan": 400,
                  "pipe": 113, "spark_write": 335, "spark_overwrite": 627, "delta_write": 144, "iceberg_write": 145},
     "gateway": {"polars_scan": 831, "duckdb_scan": 400, "pyarrow_scan": 803, "duckdb_wide": 2, "pyarrow_wide": 7,

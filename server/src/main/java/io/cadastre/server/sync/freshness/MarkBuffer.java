@@ -113,10 +113,13 @@ public final class MarkBuffer {
 
   /**
    * Drops a key mark that disagrees with that of an overlapping listing, because it may hold the
-   * older response.
+   * older response. Also drops one whose request was sent before that of the current mark.
    */
   public synchronized void keys(long directoryId, KeyMark keys) {
     KeyMark other = keyMark(directoryId);
+    if (other.getStateIndex() == keys.getStateIndex() && other.getMillis() > keys.getMillis()) {
+      return;
+    }
     if (other.getAppliedIndex() >= keys.getStateIndex()
         && (other.getInexact() != keys.getInexact()
             || !other.getMarker().equals(keys.getMarker()))) {

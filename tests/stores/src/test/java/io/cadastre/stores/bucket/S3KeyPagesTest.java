@@ -3,6 +3,8 @@ package io.cadastre.stores.bucket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.cadastre.client.ListStream;
+import io.cadastre.client.ListOptions;
 import io.cadastre.client.AttributeChanges;
 import io.cadastre.client.CallerIdentity;
 import io.cadastre.client.CompleteOptions;
@@ -201,6 +203,31 @@ class S3KeyPagesTest extends AbstractKeysTest {
     sync.run();
     assertThat(first).isFalse();
     awaitOutcome("d/", Outcome.SERVED);
+  }
+
+  @Test
+  void anOlderResponseDoesNotOutdateANewerSyncOfTheSubtree() {
+    master.with("cadastre.master.metadata.sync.mark.delay", "1m");
+    startWith("d/f", "e/f");
+    load("/m", ALL);
+    ReadOptions exact = ReadOptions.DEFAULT.withSyncIntervalMillis(0);
+    AtomicBoolean first = new AtomicBoolean(true);
+    s3.between((request, store) -> {
+      MemoryBucket.Answer older = store.get();
+      if (request.query().containsKey("delimiter") && first.getAndSet(false)) {
+        long millis = System.currentTimeMillis();
+        await().until(() -> System.currentTimeMillis() > millis);
+        client.count("/m", exact);
+      }
+      return older;
+    });
+    try (ListStream listing = client.list("/m/d", ListOptions.DEFAULT.withRead(exact))) {
+      listing.forEachRemaining(page -> {});
+    }
+    assertThat(first).isFalse();
+
+    countRequests();
+    assertServedWithoutRequests("d/");
   }
 
   private void awaitEvents(Predicate<MountEvents> condition) {

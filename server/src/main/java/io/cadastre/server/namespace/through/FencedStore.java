@@ -126,7 +126,7 @@ final class FencedStore {
 
   /** Gives a directory a marker, unless it has one. That is no visible change. */
   void keepDirectory(String path) {
-    keep(() -> send(deadline -> store.createMarker(path, deadline)));
+    keep(() -> send(deadline -> store.keepDirectory(path, deadline)));
   }
 
   /** As {@link #keepDirectory(String)}, for the mkdir of a known directory. */

@@ -1,9 +1,11 @@
 package io.cadastre.stores.bucket;
 
 import static io.cadastre.ufs.s3.BucketOperation.DELETE_OBJECT;
+import static io.cadastre.ufs.s3.BucketOperation.PUT_OBJECT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.cadastre.ufs.s3.MemoryBucket;
 import io.cadastre.client.AttributeChanges;
 import io.cadastre.client.CallerIdentity;
 import io.cadastre.client.CompleteOptions;
@@ -332,6 +334,34 @@ class S3MarkersTest extends AbstractMountedBucketTest {
         .join();
 
     assertThat(keys()).containsExactly("d/");
+  }
+
+  @Test
+  void anotherWritersMarkerDoesNotFailConcurrentRenamesOfTheLastFiles() {
+    start("d/0", "d/1", "e/other");
+    CountDownLatch first = new CountDownLatch(1);
+    CountDownLatch marker = new CountDownLatch(1);
+    s3.between((request, store) -> {
+      if (request.operation() == PUT_OBJECT
+          && request.key().endsWith("d/")
+          && marker.getCount() > 0) {
+        write("d/", "");
+        marker.countDown();
+        // The retry is refused, and this attempt could still arrive.
+        return MemoryBucket.Answer.error(504, "GatewayTimeout");
+      } else if (request.operation() == DELETE_OBJECT) {
+        first.countDown();
+        await().until(() -> marker.getCount() == 0);
+      }
+      return store.get();
+    });
+
+    CompletableFuture<?> earlier = client.async().rename("/m/d/0", "/m/e/0", false);
+    await().until(() -> first.getCount() == 0);
+    client.rename("/m/d/1", "/m/e/1", false);
+    earlier.join();
+
+    assertThat(keys()).containsExactly("d/", "e/0", "e/1", "e/other");
   }
 
   @ParameterizedTest

@@ -165,6 +165,12 @@ final class S3UnderFileSystem extends ObjectUnderFileSystem {
   }
 
   @Override
+  public void keepDirectory(String path, StoreDeadline deadline) {
+    checks.refuseRoot(path, "create");
+    checks.createMarkers(List.of(bucket.directoryKey(path)), deadline);
+  }
+
+  @Override
   public void createLastingMarker(String path, StoreDeadline deadline) {
     empty.createLastingMarker(path, deadline);
   }

@@ -170,6 +170,11 @@ abstract class ForwardingUnderFileSystem implements UnderFileSystem {
   }
 
   @Override
+  public void keepDirectory(String path, StoreDeadline deadline) {
+    mutate("create_directory", deadline, () -> store.keepDirectory(path, deadline));
+  }
+
+  @Override
   public void createLastingMarker(String path, StoreDeadline deadline) {
     mutate("create_directory", deadline, () -> store.createLastingMarker(path, deadline));
   }

@@ -258,7 +258,7 @@ public interface UnderFileSystem extends AutoCloseable {
    * Whether any key below this path creates the directory, so that only an empty directory needs a
    * marker object. If so, a delete or rename writes a marker only for a parent in which it sees no
    * other key. A caller that removes several entries of one directory concurrently must then keep
-   * that directory with {@link #createMarker}. No I/O.
+   * that directory with {@link #keepDirectory}. No I/O.
    */
   default boolean impliesDirectory(String path) {
     return false;
@@ -271,6 +271,14 @@ public interface UnderFileSystem extends AutoCloseable {
    *     {@link #impliesDirectory}
    */
   default void createMarker(String path, StoreDeadline deadline) {
+    throw noMarkers();
+  }
+
+  /**
+   * As {@link #createMarker}, for a directory that exists. Any writer's marker is enough. The
+   * marker is no visible change, so a failure is never UNKNOWN.
+   */
+  default void keepDirectory(String path, StoreDeadline deadline) {
     throw noMarkers();
   }
 

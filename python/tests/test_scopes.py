@@ -36,8 +36,18 @@ def test_the_threads_of_a_scope_share_one_listing(fs: CadastreFileSystem, bucket
         fs.find(bucket.path)
         before = requests_of_master(options)
         assert engine.submit(fs.ls, bucket.path + "/d", detail=False).result() == [bucket.path + "/d/a"]
-        assert not fs.exists(bucket.path + "/_SUCCESS") and fs.du(bucket.path) == 6 and len(fs.glob(bucket.path + "/*/*")) == 2
+        assert fs.du(bucket.path) == 6 and len(fs.glob(bucket.path + "/*/*")) == 2
         assert requests_of_master(options) == before
+
+
+@pytest.mark.s3
+def test_an_absence_is_confirmed_in_a_scope(fs: CadastreFileSystem, bucket: Place) -> None:
+    fill(fs, bucket, "a")
+    with fs.scope():
+        fs.find(bucket.path)
+        assert not fs.exists(bucket.path + "/out")
+        write(bucket, "out/part")
+        assert fs.exists(bucket.path + "/out")
 
 
 @pytest.mark.s3
@@ -72,7 +82,7 @@ def test_changes_and_contents_are_exact_in_a_scope(fs: CadastreFileSystem, bucke
         fs.ls(bucket.path)
         for name in ("a", "b.tmp", "c"):
             write(bucket, name)
-        assert not fs.exists(bucket.path + "/c")
+        assert fs.ls(bucket.path, detail=False) == [bucket.path + "/a"]
         fs.rm(bucket.path + "/*.tmp")
         with pytest.raises(FileExistsError):
             fs.open(bucket.path + "/c", "xb").close()

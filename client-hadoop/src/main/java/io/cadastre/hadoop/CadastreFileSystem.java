@@ -111,7 +111,7 @@ public final class CadastreFileSystem extends FileSystem {
     root = new Path(uri);
     namesBucket = name.getScheme().matches("(?i)s3[an]?");
     UserGroupInformation user = UserGroupInformation.getCurrentUser();
-    cluster = new Cluster(settings, user);
+    cluster = new Cluster(settings, name.getScheme(), user);
     stores =
         new Stores(
             configuration,

@@ -20,8 +20,21 @@ public final class Scope {
   /** Null without Spark. */
   private final Spark spark;
 
-  public Scope(Configuration configuration) {
+  /**
+   * @param scheme of the file system, which names the setting of Hadoop's cache
+   * @throws IOException if that cache would give the configured scope to later jobs
+   */
+  public Scope(Configuration configuration, String scheme) throws IOException {
     configured = configuration.getTrimmed(Settings.SCOPE, "");
+    String noCache = "fs." + scheme + ".impl.disable.cache";
+    if (!configured.isEmpty() && !configuration.getBoolean(noCache, false)) {
+      throw new IOException(
+          Settings.SCOPE
+              + " needs "
+              + noCache
+              + "=true, or later jobs in this JVM would share the scope and miss changes. In Spark,"
+              + " set it as a local property instead; see docs/concepts/sync.md#scopes");
+    }
     spark = Spark.in(configuration.getClassLoader());
   }
 

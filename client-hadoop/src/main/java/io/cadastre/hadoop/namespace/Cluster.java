@@ -50,10 +50,11 @@ public final class Cluster {
   private final String timeout;
   private final Map<String, String> listHeaders = new LinkedHashMap<>();
 
-  public Cluster(Configuration configuration, UserGroupInformation user) throws IOException {
+  public Cluster(Configuration configuration, String scheme, UserGroupInformation user)
+      throws IOException {
     masters = new Masters(configuration, Identity.headers(configuration, user));
     syncInterval = Settings.syncInterval(configuration);
-    scope = new Scope(configuration);
+    scope = new Scope(configuration, scheme);
     checksAbsence = Settings.checksAbsence(configuration);
     checksPlans = Settings.checksLength(configuration) && !syncsEveryCall();
     skipped = new SkippedEntries(configuration);

@@ -155,7 +155,7 @@ final class AccessSync implements Awaited {
     Optional<CompletableFuture<?>> batch = Optional.empty();
     try (AppliedView view = leadership.view()) {
       if (checksAncestors) {
-        query = freshness.rules().withFreshPermissions(view, user, query);
+        query = freshness.rules().withFreshPermissions(view, user, confirmingAbsence(view));
       }
       verdict = freshness.check(view, query, wait.sinceMillis(), results.keySet());
       if (checksAncestors) {
@@ -189,6 +189,20 @@ final class AccessSync implements Awaited {
     }
     return InTurn.ask(verdict.due(), parts.concurrency(), this::sync)
         .thenCompose(ended -> record(verdict.due(), ended));
+  }
+
+  /**
+   * A scope does not apply to the status of an unknown path. Engines decide by such a status
+   * whether they must delete an output before they write it.
+   */
+  private Query confirmingAbsence(AppliedView view) {
+    boolean unknown =
+        MountFreshness.isScoped(requested)
+            && query.depth() == SyncDepth.SELF
+            && freshness.rules().read(view, query).filter(read -> !read.exists()).isPresent();
+    return unknown
+        ? query.withOptions(resolved.toBuilder().setIntervalMillis(MountFreshness.EXACT).build())
+        : query;
   }
 
   private Verdict result(Verdict last) {

@@ -15,9 +15,9 @@ import java.util.concurrent.TimeUnit;
 /**
  * Remembers when this leader first saw each scope. That is after the scope's job began, so every
  * later comparison with a store is fresh for the job. A read in a scope therefore takes the scope's
- * age as its sync interval, and marks, read-ahead and cached absences work as for any interval. No
- * client's clock is involved. A scope that is evicted, or that meets a new leader, begins again,
- * which only costs requests. Thread-safe.
+ * age as its sync interval, and marks and read-ahead work as for any interval. No client's clock is
+ * involved. A scope that is evicted, or that meets a new leader, begins again, which only costs
+ * requests. Thread-safe.
  */
 final class Scopes {
   /** Each takes at most about 400 bytes. */

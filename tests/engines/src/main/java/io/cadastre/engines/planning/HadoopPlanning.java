@@ -62,6 +62,7 @@ class HadoopPlanning {
     configuration.set("fs.cadastre.masters", address);
     if (freshness.equals(SCOPE)) {
       configuration.set("fs.cadastre.scope", UUID.randomUUID().toString());
+      configuration.setBoolean("fs.cadastre.impl.disable.cache", true);
     } else {
       configuration.set("fs.cadastre.sync.interval", freshness + "ms");
     }

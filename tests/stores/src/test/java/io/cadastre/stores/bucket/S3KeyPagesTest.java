@@ -3,14 +3,14 @@ package io.cadastre.stores.bucket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.cadastre.client.ListStream;
-import io.cadastre.client.ListOptions;
 import io.cadastre.client.AttributeChanges;
 import io.cadastre.client.CallerIdentity;
 import io.cadastre.client.CompleteOptions;
 import io.cadastre.client.FileOptions;
 import io.cadastre.client.KeyLease;
 import io.cadastre.client.KeyQuery;
+import io.cadastre.client.ListOptions;
+import io.cadastre.client.ListStream;
 import io.cadastre.client.LoadOptions;
 import io.cadastre.client.MountChanges;
 import io.cadastre.client.ReadOptions;

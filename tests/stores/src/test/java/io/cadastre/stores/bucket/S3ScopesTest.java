@@ -65,9 +65,25 @@ class S3ScopesTest extends AbstractMountedBucketTest {
     assertThat(list("/m/t", all)).hasSize(4);
     assertThat(list("/m/t/p=2", all.withRecursive(false))).containsExactly("b");
     assertThat(client.exists("/m/t/p=1/a", scope).value()).isTrue();
-    assertThat(client.exists("/m/t/_SUCCESS", scope).value()).isFalse();
     assertThat(client.count("/m/t", scope).value().getFiles()).isEqualTo(2);
     assertThat(requests).hasValue(0);
+  }
+
+  /** Spark overwrites a path only if it exists, and would otherwise add to its files. */
+  @ParameterizedTest
+  @ValueSource(strings = {"0", "-1"})
+  void everyAbsenceIsConfirmed(String interval) {
+    master.with(INTERVAL, interval);
+    start("t/a");
+    list("/m", ListOptions.DEFAULT.withRead(scope).withRecursive(true));
+    requests.set(0);
+    assertThat(client.exists("/m/out", scope).value()).isFalse();
+    assertThat(requests).hasValue(1);
+    write("out/part", "theirs");
+    write("t/b", "theirs");
+
+    assertThat(client.exists("/m/out", scope).value()).isTrue();
+    assertThat(client.getStatus("/m/t/b", scope).value().getSize()).isEqualTo(6);
   }
 
   @ParameterizedTest
@@ -100,21 +116,22 @@ class S3ScopesTest extends AbstractMountedBucketTest {
     List.of("t/_delta_log/1.json", "d/b", "d/c").forEach(key -> write(key, "theirs"));
     MetadataClient inScope = client.withReadOptions(scope);
 
-    assertThat(inScope.exists("/m/d/b").value()).isFalse();
-    assertThat(client.exists("/m/t/_delta_log/1.json", scope.withFreshTables(true)).value())
-        .isTrue();
+    ListOptions listing = ListOptions.DEFAULT;
+    assertThat(list("/m/d", listing.withRead(scope))).containsExactly("a");
+    assertThat(list("/m/t/_delta_log", listing.withRead(scope.withFreshTables(true))))
+        .containsExactly("0.json", "1.json");
     assertThat(failure(() -> inScope.createFile("/m/d/b")).code())
         .isEqualTo(ErrorCode.ALREADY_EXISTS);
-    assertThat(client.exists("/m/d/c", scope.withSyncIntervalMillis(0)).value()).isTrue();
+    assertThat(list("/m/d", listing.withRead(scope.withSyncIntervalMillis(0)))).contains("c");
   }
 
   @Test
   void aScopeIsExactAfterItsMaximumAge() {
     master.with("cadastre.master.metadata.sync.scope.max.age", "200ms");
     start("a");
-    assertThat(client.exists("/m/b", scope).value()).isFalse();
+    assertThat(list("/m", ListOptions.DEFAULT.withRead(scope))).containsExactly("a");
     write("b", "");
-    await().until(() -> client.exists("/m/b", scope).value());
+    await().until(() -> list("/m", ListOptions.DEFAULT.withRead(scope)).contains("b"));
 
     for (int size = 1; size < 20; size++) {
       write("b", "x".repeat(size));

@@ -24,6 +24,7 @@ import org.apache.hadoop.util.functional.RemoteIterators;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -34,6 +35,7 @@ class HadoopReadCostTest {
   private static final int PARTITIONS = 20;
   private static final int FILES_PER_PARTITION = 2;
   private static final String LAZY = "fs.cadastre.open.lazy";
+  private static final String NO_CACHE = "fs.cadastre.impl.disable.cache";
   private static final String SCOPE = "fs.cadastre.scope";
 
   private static final List<MemoryBucket.Request> REQUESTS = new CopyOnWriteArrayList<>();
@@ -186,6 +188,7 @@ class HadoopReadCostTest {
     lake.bucket.write(table + "/day=0/new", "new rows");
     Cost bare = cost(job, "s3a://bucket/", "");
     lake.configuration.set(SCOPE, table);
+    lake.configuration.setBoolean(NO_CACHE, true);
     try {
       Cost first = cost(job, "cadastre:///m/", "");
       Cost repeated = cost(job, "cadastre:///m/", "");
@@ -197,7 +200,17 @@ class HadoopReadCostTest {
       assertThat(repeated.ofMaster).isEqualTo(job == Job.SPARK_PARQUET ? 1 : 0);
     } finally {
       lake.configuration.unset(SCOPE);
+      lake.configuration.unset(NO_CACHE);
     }
+  }
+
+  @Test
+  void aFileSystemThatLaterJobsWouldShareRefusesAScope() {
+    Configuration job = new Configuration(lake.configuration);
+    job.set(SCOPE, table);
+
+    assertThatThrownBy(() -> FileSystem.get(URI.create("cadastre:///"), job).close())
+        .hasMessageContaining(NO_CACHE + "=true");
   }
 
   @ParameterizedTest

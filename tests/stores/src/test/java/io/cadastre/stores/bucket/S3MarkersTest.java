@@ -5,7 +5,6 @@ import static io.cadastre.ufs.s3.BucketOperation.PUT_OBJECT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.cadastre.ufs.s3.MemoryBucket;
 import io.cadastre.client.AttributeChanges;
 import io.cadastre.client.CallerIdentity;
 import io.cadastre.client.CompleteOptions;
@@ -18,6 +17,7 @@ import io.cadastre.client.LoadOptions;
 import io.cadastre.client.ReadOptions;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.testing.ManualTimeSource;
+import io.cadastre.ufs.s3.MemoryBucket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -2,19 +2,23 @@ package io.cadastre.server.namespace;
 
 import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.Delete;
-import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.error.RetryAdvice;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.server.state.mount.ImpliedDirectories;
+import io.cadastre.server.state.mount.MountFreshness;
+import io.cadastre.server.sync.freshness.Query;
+import io.cadastre.server.sync.freshness.Read;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.service.ChangeSyncs;
 import io.cadastre.server.sync.service.SyncService;
 import io.cadastre.server.transaction.CallContext;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.Operation;
+import io.cadastre.server.transaction.Synced;
 import io.cadastre.server.transaction.access.HiddenEntries;
 import io.cadastre.server.transaction.access.Resolution;
 import io.cadastre.server.transaction.access.RetainedAttributes;
@@ -34,6 +38,10 @@ import java.util.function.Function;
  * something. An upload is always planned again, because it then may replace an object that is still
  * not loaded.
  *
+ * <p>On an exact path of a bucket, every sync would take a round trip and repeat a check of the
+ * store. So the first attempt there runs without any, if the store checks all that the plan
+ * assumes.
+ *
  * <p>If the store refuses a change because it differs from the namespace, the difference is
  * recorded, and the change is planned again. A change that deletes or replaces contents is not: its
  * caller may have decided from the stale entries, and can repeat it. The steps run one after the
@@ -48,13 +56,15 @@ final class ChangeRun {
   private final Leadership leadership;
   private final CallContext call;
   private final CallRequest request;
-  private final Operation operation;
   private final List<NamespacePath> paths;
   private final SyncService sync;
   private final ResponseFilter filter;
 
   /** The paths whose sync waits for a refusal, with the number of their components that exist. */
   private final Map<NamespacePath, Integer> postponed = new LinkedHashMap<>();
+
+  /** Whether the next attempt runs without any sync. */
+  private boolean unsynced;
 
   /** Where the store has differed. A second refusal there is final. */
   private final Set<List<NamespacePath>> recorded = new HashSet<>();
@@ -73,7 +83,6 @@ final class ChangeRun {
     this.leadership = leadership;
     this.call = call;
     this.request = request;
-    this.operation = operation;
     this.paths = paths;
     this.sync = sync;
     this.filter = filter;
@@ -91,8 +100,55 @@ final class ChangeRun {
               .ifPresent(found -> postponed.put(path, found.existingDepth()));
         }
       }
+      unsynced = storeChecksAll(view);
     }
-    operation.setSyncPostponed(!postponed.isEmpty());
+  }
+
+  private boolean storeChecksAll(AppliedView view) {
+    if (request.hasCreateFile() || request.hasCreateDirectory()) {
+      return isCheckedNewPath(view, paths.getFirst());
+    }
+    if (request.hasRename()) {
+      NamespacePath destination = paths.getLast();
+      return !destination.equals(paths.getFirst())
+          && isCheckedObject(view, paths.getFirst())
+          && (isCheckedNewPath(view, destination) || isCheckedObject(view, destination));
+    }
+    return request.hasDelete() && !paths.isEmpty() && isCheckedObject(view, paths.getFirst());
+  }
+
+  /** The store compares the fingerprint, which also proves every directory above the object. */
+  private boolean isCheckedObject(AppliedView view, NamespacePath path) {
+    return exactRead(view, path)
+        .filter(read -> read.exists() && !read.isDirectory())
+        .filter(read -> ImpliedDirectories.hasObject(view, read.target().row()))
+        .isPresent();
+  }
+
+  /** A bucket may lack a known directory without files, so that only a sync can judge one. */
+  private boolean isCheckedNewPath(AppliedView view, NamespacePath path) {
+    return postponed.containsKey(path)
+        && exactRead(view, path.ancestor(postponed.get(path)))
+            .filter(read ->
+                read.isDirectory() && ImpliedDirectories.holdsFile(view, read.target().id()))
+            .isPresent();
+  }
+
+  /** Empty unless the path is exact, and in a writable bucket. */
+  private Optional<Read> exactRead(AppliedView view, NamespacePath path) {
+    return sync.freshness(leadership)
+        .rules()
+        .read(view, new Query(path, SyncDepth.SELF, request.getChangeSync()))
+        .filter(read -> read.interval() == MountFreshness.EXACT)
+        .filter(read -> read.mount().mount().isS3() && read.mount().mount().writable());
+  }
+
+  /** What {@link #prepare} syncs. */
+  Synced synced() {
+    if (unsynced) {
+      return Synced.NOTHING;
+    }
+    return postponed.isEmpty() ? Synced.ALL : Synced.EXCEPT_NEW_PATHS;
   }
 
   private Optional<Resolution> resolve(AppliedView view, NamespacePath path) {
@@ -112,9 +168,12 @@ final class ChangeRun {
     }
     return NOTHING
         .thenCompose(unused -> syncAncestors())
-        .thenCompose(unused -> each(paths, this::syncFirst))
-        .thenCompose(unused -> syncDeleted())
-        .thenCompose(unused -> syncRenamed());
+        .thenCompose(unused -> unsynced ? NOTHING : each(paths, this::syncFirst))
+        .thenCompose(unused -> syncBelow());
+  }
+
+  private CompletableFuture<String> syncBelow() {
+    return syncDeleted().thenCompose(unused -> syncRenamed());
   }
 
   /** Retained attributes stay at their path, so a name that has returned must take them first. */
@@ -182,14 +241,22 @@ final class ChangeRun {
   }
 
   private CompletableFuture<Boolean> syncPostponed(MetadataException refusal) {
-    if (postponed.isEmpty() || refusal.code().fault() == ErrorCode.Fault.STORE) {
+    if (synced() == Synced.ALL || refusal.code().fault() == ErrorCode.Fault.STORE) {
       return CompletableFuture.completedFuture(false);
+    }
+    if (unsynced) {
+      unsynced = false;
+      postponed.clear();
+      return filtered(
+              syncPaths(paths)
+                  .thenCompose(unused -> difference().listKept(call, paths.getLast()))
+                  .thenCompose(unused -> syncBelow()))
+          .thenApply(unused -> true);
     }
     Map<NamespacePath, Integer> before = Map.copyOf(postponed);
     List<NamespacePath> due = List.copyOf(postponed.keySet());
     postponed.clear();
-    operation.setSyncPostponed(false);
-    return syncPaths(due, request.getChangeSync())
+    return filtered(syncPaths(due))
         .thenApply(unused -> request.getCreateFile().getOverwrite() || hasChanged(before));
   }
 
@@ -197,12 +264,11 @@ final class ChangeRun {
     if (places.isEmpty() || !recorded.add(places)) {
       return CompletableFuture.completedFuture(false);
     }
-    StoreDifference difference =
-        new StoreDifference(leadership, sync.freshness(leadership).rules(), syncs());
+    StoreDifference difference = difference();
     CompletableFuture<?> done =
         request.getDelete().getRecursive()
             ? difference.recordBelow(call, places.get(0))
-            : difference.record(places);
+            : difference.record(call, places);
     if (!destroysNothing() || recorded.size() > MAX_DIFFERENCES) {
       return done.handle((unused, failure) -> false);
     }
@@ -212,6 +278,10 @@ final class ChangeRun {
       }
       return true;
     });
+  }
+
+  private StoreDifference difference() {
+    return new StoreDifference(leadership, sync.freshness(leadership).rules(), syncs());
   }
 
   private boolean destroysNothing() {
@@ -232,11 +302,15 @@ final class ChangeRun {
     }
   }
 
-  private CompletableFuture<String> syncPaths(List<NamespacePath> which, SyncOptions options) {
-    return each(which, path -> syncs().beforeChange(path, options))
-        .exceptionally(failure -> {
-          throw filter.syncError(call.caller(), paths, failure);
-        });
+  private CompletableFuture<String> syncPaths(List<NamespacePath> which) {
+    return each(which, path -> syncs().beforeChange(path, request.getChangeSync()));
+  }
+
+  /** Limits the error of a sync to what the caller may see. */
+  private CompletableFuture<String> filtered(CompletableFuture<String> synced) {
+    return synced.exceptionally(failure -> {
+      throw filter.syncError(call.caller(), paths, failure);
+    });
   }
 
   private static CompletableFuture<String> each(

@@ -13,6 +13,7 @@ import io.cadastre.server.transaction.Applied;
 import io.cadastre.server.transaction.CallContext;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.Operation;
+import io.cadastre.server.transaction.Synced;
 import io.cadastre.server.transaction.Transactions;
 import io.cadastre.server.transaction.access.Caller;
 import java.util.List;
@@ -65,7 +66,8 @@ final class NamespaceChanges {
             RequestDigest.of(request),
             deadlineNanos,
             request.getOnlyAttempt(),
-            TimeUnit.MILLISECONDS.toNanos(Integer.toUnsignedLong(request.getProgressMillis())));
+            TimeUnit.MILLISECONDS.toNanos(Integer.toUnsignedLong(request.getProgressMillis())),
+            Synced.ALL);
     List<NamespacePath> paths = requested.comparedFirst(leadership, caller);
     admit(leadership, call, request, paths);
     leadership
@@ -80,7 +82,8 @@ final class NamespaceChanges {
     return compared
         .handle((unused, failure) ->
             failure == null
-                ? transactions.runAgainAfterSync(leadership, call, operation, run::syncAfter)
+                ? transactions.runAgainAfterSync(
+                    leadership, call.after(run.synced()), operation, run::syncAfter)
                 : transactions.refuse(leadership, call, filter.syncError(caller, paths, failure)))
         .thenCompose(Function.identity())
         .thenCompose(applied -> markers.after(leadership, call, applied))

@@ -4,10 +4,14 @@ import io.cadastre.core.api.ErrorInfos;
 import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.server.state.mount.ImpliedDirectories;
 import io.cadastre.server.state.mount.MountFreshness;
+import io.cadastre.server.state.mount.NameState;
+import io.cadastre.server.state.mount.NameStates;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.freshness.SyncRules;
 import io.cadastre.server.sync.service.ChangeSyncs;
@@ -74,7 +78,7 @@ final class StoreDifference {
   }
 
   /** Syncs the places, and outdates the listings of those that are directories. */
-  CompletableFuture<?> record(List<NamespacePath> places) {
+  CompletableFuture<?> record(CallContext call, List<NamespacePath> places) {
     List<JournalRecord> records = new ArrayList<>();
     try (AppliedView view = leadership.view()) {
       for (NamespacePath place : places) {
@@ -85,9 +89,42 @@ final class StoreDifference {
     }
     CompletableFuture<?> done = append(records);
     for (NamespacePath place : places.subList(0, Math.min(MAX_COMPARED_PLACES, places.size()))) {
-      done = done.thenCompose(unused -> compare(place));
+      done =
+          done.thenCompose(unused -> compare(place)).thenCompose(unused -> listKept(call, place));
     }
     return done;
+  }
+
+  /**
+   * The lookup of a directory that is kept without keys removes none of its files. While they are
+   * known, a change expects the bucket to have the directory.
+   */
+  CompletableFuture<?> listKept(CallContext call, NamespacePath place) {
+    NamespacePath directory;
+    try (AppliedView view = leadership.view()) {
+      Optional<Resolution> nearest =
+          rules
+              .resolve(view, place)
+              .filter(found -> !found.exists())
+              .flatMap(found -> rules.resolve(view, place.ancestor(found.existingDepth())));
+      if (nearest.filter(found -> isKeptWithFiles(view, found)).isEmpty()) {
+        return CompletableFuture.completedFuture(null);
+      }
+      directory = nearest.get().path();
+    }
+    return syncs.beforeDelete(call, directory, SyncDepth.CHILDREN, NOW);
+  }
+
+  private static boolean isKeptWithFiles(AppliedView view, Resolution directory) {
+    NamespacePath path = directory.path();
+    return view.mounts()
+        .resolve(path)
+        .map(MountResolution::mount)
+        .filter(mount -> mount.isBucket() && !mount.path().equals(path))
+        .filter(_ -> directory.isDirectory() && ImpliedDirectories.holdsFile(view, directory.id()))
+        .map(mount -> NameStates.of(mount).in(view, path.parent(), directory.parentId()))
+        .filter(names -> names.entry(path.name(), null, directory.row()).state() == NameState.KEPT)
+        .isPresent();
   }
 
   /** For a recursive delete, whose comparison stops at the first difference. */

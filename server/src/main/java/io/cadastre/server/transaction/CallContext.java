@@ -13,6 +13,7 @@ import io.cadastre.server.transaction.access.Caller;
  * @param onlyAttempt no other attempt with this operation id can still arrive
  * @param progressNanos after how long the caller wants to hear the progress of a change that runs
  *     in steps, instead of waiting on; 0 for never
+ * @param synced for the next attempt
  */
 public record CallContext(
     Caller caller,
@@ -20,7 +21,8 @@ public record CallContext(
     byte[] digest,
     long deadlineNanos,
     boolean onlyAttempt,
-    long progressNanos) {
+    long progressNanos,
+    Synced synced) {
 
   /** A call that waits until its deadline. */
   public CallContext(
@@ -29,7 +31,7 @@ public record CallContext(
       byte[] digest,
       long deadlineNanos,
       boolean onlyAttempt) {
-    this(caller, operationId, digest, deadlineNanos, onlyAttempt, 0);
+    this(caller, operationId, digest, deadlineNanos, onlyAttempt, 0, Synced.ALL);
   }
 
   /** A call that the master makes itself, so that no network can delay or duplicate it. */
@@ -40,7 +42,12 @@ public record CallContext(
   /** The same call with a later deadline. */
   CallContext extendedBy(long nanos) {
     return new CallContext(
-        caller, operationId, digest, deadlineNanos + nanos, onlyAttempt, progressNanos);
+        caller, operationId, digest, deadlineNanos + nanos, onlyAttempt, progressNanos, synced);
+  }
+
+  public CallContext after(Synced newSynced) {
+    return new CallContext(
+        caller, operationId, digest, deadlineNanos, onlyAttempt, progressNanos, newSynced);
   }
 
   public long remainingMillis() {

@@ -32,12 +32,6 @@ public interface Operation {
   }
 
   /**
-   * Says whether the next attempt runs without the sync of such a path. It is repeated after that
-   * sync if it is refused.
-   */
-  default void setSyncPostponed(boolean postponed) {}
-
-  /**
    * The locks it needs, as far as can be told from this view. Called before each attempt.
    *
    * @param view newest state, without any lock held: what it says may have changed when the locks

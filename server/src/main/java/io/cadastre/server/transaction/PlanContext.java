@@ -18,7 +18,8 @@ public record PlanContext(
     Caller caller,
     long nowMillis,
     InodeIdAllocator ids,
-    KeyHistory keys) {
+    KeyHistory keys,
+    Synced synced) {
 
   /** Resolves a path for the caller in this context's view. */
   public Resolution resolve(NamespacePath path) {

@@ -93,7 +93,7 @@ public final class Transactions {
             sync.apply(MetadataExceptions.unwrap(failure))
                 .thenCompose(again ->
                     again
-                        ? attempts(leadership, call, operation, sync)
+                        ? attempts(leadership, call.after(Synced.ALL), operation, sync)
                         : CompletableFuture.failedFuture(failure)));
   }
 
@@ -275,7 +275,8 @@ public final class Transactions {
                 call.caller(),
                 leadership.clock().millis(),
                 leadership.ids(),
-                leadership.keys());
+                leadership.keys(),
+                call.synced());
         plan = operation.plan(context);
         if (plan instanceof Plan.Nothing nothing) {
           held.close();

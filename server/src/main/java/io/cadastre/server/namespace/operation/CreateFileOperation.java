@@ -17,6 +17,7 @@ import io.cadastre.server.state.mount.LoadedOwnership;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.Plan;
 import io.cadastre.server.transaction.PlanContext;
+import io.cadastre.server.transaction.Synced;
 import io.cadastre.server.transaction.access.Caller;
 import io.cadastre.server.transaction.access.PathResolver;
 import io.cadastre.server.transaction.access.Permissions;
@@ -46,7 +47,6 @@ public final class CreateFileOperation implements Operation {
   private final PathResolver resolver;
   private final StoreAccess stores;
   private NamespacePath locked;
-  private boolean syncPostponed;
 
   public CreateFileOperation(CreateFile request, PathResolver resolver, StoreAccess stores) {
     this.path = NamespacePath.of(request.getPath());
@@ -75,11 +75,6 @@ public final class CreateFileOperation implements Operation {
   @Override
   public boolean storeChecksNewPath(NamespacePath same) {
     return true;
-  }
-
-  @Override
-  public void setSyncPostponed(boolean postponed) {
-    syncPostponed = postponed;
   }
 
   /**
@@ -192,6 +187,7 @@ public final class CreateFileOperation implements Operation {
             file,
             made.records(),
             WriteLeases.begin(context.view(), file, context.caller(), leased),
-            !syncPostponed || mayReplaceUnknown(mount.mount(), file, context.caller())));
+            context.synced() == Synced.ALL
+                || mayReplaceUnknown(mount.mount(), file, context.caller())));
   }
 }

@@ -18,6 +18,7 @@ import io.cadastre.server.transaction.PlanContext;
 import io.cadastre.server.transaction.StoreCall;
 import io.cadastre.server.transaction.StoreChange;
 import io.cadastre.server.transaction.StoreWrite;
+import io.cadastre.server.transaction.Synced;
 import io.cadastre.server.transaction.access.Caller;
 import io.cadastre.server.transaction.access.Resolution;
 import io.cadastre.server.transaction.effects.Conclusion;
@@ -28,6 +29,7 @@ import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsAttributes;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
+import io.cadastre.ufs.spi.UfsPath;
 import io.cadastre.ufs.spi.UfsStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -57,6 +59,7 @@ final class CreateChange implements StoreWrite {
   private final boolean lasting;
   private final boolean known;
   private final boolean withParents;
+  private final boolean checksParent;
   private final List<String> directories = new ArrayList<>();
   private final List<InodeBody> bodies = new ArrayList<>();
   private final List<RequestedMode> modes = new ArrayList<>();
@@ -90,7 +93,8 @@ final class CreateChange implements StoreWrite {
       PlanContext context) {
     this.caller = context.caller();
     this.markers = MissingMarkers.of(context.view(), mount.mount(), resolution);
-    this.withParents = withParents;
+    this.checksParent = context.synced() == Synced.NOTHING;
+    this.withParents = withParents && !checksParent;
     this.mounted = mounted;
     this.mount = mount;
     this.path = resolution.path();
@@ -262,7 +266,7 @@ final class CreateChange implements StoreWrite {
 
   /** Returns the object that the upload replaces, if the namespace lacks it. */
   private List<Discovery> checkNothingInTheWay(FencedStore store) {
-    StoreLookup there = store.status(mount.relativePath());
+    StoreLookup there = lookUp(store);
     if (there instanceof StoreLookup.Present present
         && !(mayReplace && present.status().isFile())) {
       throw FencedStore.unknownToNamespace(path);
@@ -274,6 +278,20 @@ final class CreateChange implements StoreWrite {
       return List.of();
     }
     return List.of(Discovery.unlistedEntry(above.get(above.size() - 1).id(), path.name()));
+  }
+
+  /** Looks the parent up in the same round trip, unless it was synced. */
+  private StoreLookup lookUp(FencedStore store) {
+    String own = mount.relativePath();
+    String parent = UfsPath.parent(own);
+    if (!checksParent || parent.isEmpty()) {
+      return store.status(own);
+    }
+    Map<String, UfsStatus> found = store.statuses(List.of(own, parent));
+    if (!found.containsKey(parent) || !found.get(parent).isDirectory()) {
+      throw lostParent(path);
+    }
+    return found.containsKey(own) ? StoreLookup.present(found.get(own)) : StoreLookup.ABSENT;
   }
 
   /** Removes what was made, deepest first; what cannot be removed is left for the settler. */

@@ -15,6 +15,7 @@ import io.cadastre.server.state.mount.MountedFileSystems;
 import io.cadastre.server.transaction.Steps;
 import io.cadastre.server.transaction.StoreCall;
 import io.cadastre.server.transaction.StoreWrite;
+import io.cadastre.server.transaction.Synced;
 import io.cadastre.server.transaction.access.Resolution;
 import io.cadastre.server.transaction.effects.Conclusion;
 import io.cadastre.server.transaction.effects.Ending;
@@ -36,6 +37,7 @@ final class DeleteChange implements StoreWrite {
   private final InodeBody body;
   private final boolean subtree;
   private final boolean unchecked;
+  private final Synced synced;
   private final List<JournalRecord> records;
 
   DeleteChange(
@@ -44,7 +46,9 @@ final class DeleteChange implements StoreWrite {
       Resolution target,
       boolean recursive,
       boolean unchecked,
-      List<JournalRecord> records) {
+      List<JournalRecord> records,
+      Synced synced) {
+    this.synced = synced;
     this.mounted = mounted;
     this.mount = mount;
     this.path = target.path();
@@ -95,7 +99,7 @@ final class DeleteChange implements StoreWrite {
     try {
       store.delete(storePath, body.getFingerprint().isEmpty() ? null : body.getFingerprint());
     } catch (UfsException e) {
-      if (e.kind() != Kind.ABSENT) {
+      if (e.kind() != Kind.ABSENT || synced == Synced.NOTHING) {
         throw store.failure(error(e));
       }
       // Another program has deleted it, or an incomplete file was never written.

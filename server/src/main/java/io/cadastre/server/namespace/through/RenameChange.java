@@ -20,6 +20,7 @@ import io.cadastre.server.transaction.PlanContext;
 import io.cadastre.server.transaction.Steps;
 import io.cadastre.server.transaction.StoreCall;
 import io.cadastre.server.transaction.StoreWrite;
+import io.cadastre.server.transaction.Synced;
 import io.cadastre.server.transaction.access.Resolution;
 import io.cadastre.server.transaction.effects.Conclusion;
 import io.cadastre.server.transaction.effects.Discovery;
@@ -69,6 +70,10 @@ final class RenameChange implements StoreWrite {
     this.markers = MissingMarkers.of(context.view(), from.mount(), source, destination);
     this.inSteps =
         !body.getIncomplete() && needsSteps(mounted.of(from.mount()).store(), destination);
+    if (inSteps && context.synced() == Synced.NOTHING) {
+      // The refusal of a step would be stored as the call's answer.
+      throw FencedStore.outOfSync("The file must be compared with the store first", source.path());
+    }
     this.replaced = destination.exists() ? destination.body() : null;
     this.records =
         records.withRow(

@@ -272,7 +272,8 @@ public final class StoreChangePlanner implements StoreAccess {
     } else {
       bare.deleteFiles(mount.mount());
     }
-    return new DeleteChange(mounted, mount, target, recursive, unchecked, records);
+    return new DeleteChange(
+        mounted, mount, target, recursive, unchecked, records, context.synced());
   }
 
   @Override
@@ -283,12 +284,13 @@ public final class StoreChangePlanner implements StoreAccess {
       Resolution source,
       Resolution destination,
       RenameRecords records) {
+    StoreChange change = new RenameChange(mounted, from, to, source, destination, records, context);
     if (source.isDirectory()) {
       bare.renameTree(context.view(), from.mount(), source.id());
     } else {
       bare.renameFile(from.mount());
     }
-    return new RenameChange(mounted, from, to, source, destination, records, context);
+    return change;
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.cadastre.ufs.s3.StoredObject;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -231,7 +232,7 @@ class S3CopiesTest extends AbstractMountedBucketTest {
         return store.get();
       }
       if (request.key().endsWith("replaced")) {
-        bucket.write(request.key(), "of another program");
+        bucket.write(request.key(), "of another program, " + UUID.randomUUID());
       }
       byte[] refusal = MemoryBucket.Answer.error(412, "PreconditionFailed").body();
       return new MemoryBucket.Answer(412, Map.of("x-trans-id", "tx1"), refusal);

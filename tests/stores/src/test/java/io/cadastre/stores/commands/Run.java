@@ -128,9 +128,14 @@ final class Run {
     intent.sources().stream().filter(before::isFile).forEach(paths::add);
     String path = generator.pick(paths);
     String contents = generator.contents();
+    // No condition of S3 keeps a new file and a new directory from getting one name.
+    boolean mayBecomeDirectory =
+        lake.isObject(path)
+            && !before.isFile(path)
+            && intent.sources().stream().anyMatch(before::isDirectory);
     return () -> {
       try {
-        if (lake.canWrite(path)) {
+        if (!mayBecomeDirectory && lake.canWrite(path)) {
           writes.add(new OtherWrite(path, contents, lake.write(path, contents)));
         }
       } catch (IOException e) {

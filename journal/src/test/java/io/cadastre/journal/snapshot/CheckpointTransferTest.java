@@ -103,10 +103,10 @@ class CheckpointTransferTest {
       lending.lender.breakAfter(Integer.MAX_VALUE);
       CheckpointManifest manifest = fetched.get();
       assertThat(received()).isEqualTo(StateHash.of(lending.store));
-      // A new flush adds up to three files, and the failure cancels the reads in progress.
-      assertThat(lending.lender.reads())
-          .isLessThanOrEqualTo(manifest.files().size() + 3 + CheckpointFetcher.PARALLEL_FILES);
-      assertThat(fetcher.progress().linked()).isPositive();
+      // A compaction between the two checkpoints may have replaced some of the fetched files.
+      CheckpointFetcher.Progress progress = fetcher.progress();
+      assertThat(progress.linked()).isPositive();
+      assertThat(progress.come()).isLessThanOrEqualTo(manifest.bytes() - progress.linked());
     }
   }
 

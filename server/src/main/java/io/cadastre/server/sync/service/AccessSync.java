@@ -121,10 +121,29 @@ final class AccessSync implements Awaited {
    */
   AccessSync(
       Parts parts, Leadership leadership, User user, Query query, long untilNanos, boolean change) {
+    this(
+        parts,
+        leadership,
+        user,
+        query,
+        new SharedRuns.Wait(leadership.clock().millis(), untilNanos),
+        change);
+  }
+
+  /**
+   * @param wait has the time from which the query's interval counts, which is not before the call
+   */
+  AccessSync(
+      Parts parts,
+      Leadership leadership,
+      User user,
+      Query query,
+      SharedRuns.Wait wait,
+      boolean change) {
     this.parts = parts;
     this.leadership = leadership;
     this.user = user;
-    this.wait = new SharedRuns.Wait(leadership.clock().millis(), untilNanos);
+    this.wait = wait;
     this.requested = query.options();
     this.query =
         change ? query : parts.scopes().resolve(leadership, user, query, wait.sinceMillis());

@@ -20,6 +20,7 @@ import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.freshness.SyncRules;
 import io.cadastre.server.sync.freshness.Verdict;
 import io.cadastre.server.sync.pool.InTurn;
+import io.cadastre.server.sync.queue.SharedRuns;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.source.KeyRange;
 import io.cadastre.server.transaction.Leadership;
@@ -74,6 +75,9 @@ final class PatternSync implements Awaited {
   private volatile long untilNanos;
   private int passes;
 
+  /** The time at which a scope's age became the interval of all steps; otherwise 0. */
+  private long agedMillis;
+
   /** The state index at which the previous pass began. */
   private long previousIndex;
 
@@ -96,10 +100,17 @@ final class PatternSync implements Awaited {
     long now = leadership.clock().millis();
     Query aged = parts.scopes().resolve(leadership, user, query, now);
     try (AppliedView view = leadership.view()) {
-      return PatternStep.all(view, rules, aged, step -> freshness.check(view, step, now).isFresh())
-          ? aged
-          : query;
+      if (!PatternStep.all(view, rules, aged, step -> freshness.check(view, step, now).isFresh())) {
+        return query;
+      }
     }
+    agedMillis = now;
+    return aged;
+  }
+
+  /** When the interval of a step ends. A scope's first marks would expire during the walk. */
+  private long sinceMillis() {
+    return agedMillis > 0 ? agedMillis : leadership.clock().millis();
   }
 
   @Override
@@ -184,11 +195,12 @@ final class PatternSync implements Awaited {
   }
 
   private boolean isDue(AppliedView view, Query query) {
-    return !freshness.check(view, query, leadership.clock().millis()).isFresh();
+    return !freshness.check(view, query, sinceMillis()).isFresh();
   }
 
   private CompletableFuture<Void> sync(PatternStep step, Query query) {
-    return await(new AccessSync(parts, leadership, user, query, deadline(), false))
+    SharedRuns.Wait wait = new SharedRuns.Wait(sinceMillis(), deadline());
+    return await(new AccessSync(parts, leadership, user, query, wait, false))
         .handle((verdict, failure) -> {
           if (failure != null) {
             skip(query, MetadataExceptions.unwrap(failure));

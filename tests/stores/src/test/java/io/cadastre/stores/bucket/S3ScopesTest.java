@@ -69,6 +69,23 @@ class S3ScopesTest extends AbstractMountedBucketTest {
     assertThat(requests).hasValue(0);
   }
 
+  /** The pattern's walk takes longer than the scope took to send its first request. */
+  @Test
+  void aLongPatternCostsNoRequestInAScopeThatHasListedIt() {
+    start(IntStream.range(0, PARTITIONS).mapToObj("t/p=%04d/a"::formatted).toArray(String[]::new));
+    for (int round = 0; round < 10; round++) {
+      ListOptions job = ListOptions.DEFAULT.withRead(ReadOptions.DEFAULT.withNewScope());
+      list("/m/t", job.withRecursive(true));
+      requests.set(0);
+
+      try (ListStream pages = client.listMatching("/m/t", "*/*", job)) {
+        pages.forEachRemaining(_ -> {});
+      }
+
+      assertThat(requests).hasValue(0);
+    }
+  }
+
   /** Spark overwrites a path only if it exists, and would otherwise add to its files. */
   @ParameterizedTest
   @ValueSource(strings = {"0", "-1"})

@@ -103,7 +103,9 @@ class CheckpointTransferTest {
       lending.lender.breakAfter(Integer.MAX_VALUE);
       CheckpointManifest manifest = fetched.get();
       assertThat(received()).isEqualTo(StateHash.of(lending.store));
-      // A compaction between the two checkpoints may have replaced some of the fetched files.
+      // A new flush changes up to three files, and the failure cancels the reads in progress.
+      assertThat(lending.lender.repeats())
+          .isLessThanOrEqualTo(3 + CheckpointFetcher.PARALLEL_FILES);
       CheckpointFetcher.Progress progress = fetcher.progress();
       assertThat(progress.linked()).isPositive();
       assertThat(progress.come()).isLessThanOrEqualTo(manifest.bytes() - progress.linked());

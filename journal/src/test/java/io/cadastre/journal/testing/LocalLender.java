@@ -6,6 +6,8 @@ import io.cadastre.journal.snapshot.CheckpointLender;
 import io.cadastre.journal.snapshot.CheckpointManifest;
 import io.cadastre.journal.snapshot.CheckpointSource;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -18,6 +20,8 @@ public final class LocalLender implements CheckpointLender {
   private final String node;
   private final Supplier<CheckpointSource> source;
   private final AtomicInteger reads = new AtomicInteger();
+  private final Set<String> sentParts = ConcurrentHashMap.newKeySet();
+  private final AtomicInteger repeats = new AtomicInteger();
   private volatile int breaksAfter = Integer.MAX_VALUE;
   private volatile UnaryOperator<byte[]> wire = UnaryOperator.identity();
 
@@ -39,6 +43,11 @@ public final class LocalLender implements CheckpointLender {
   /** Parts that were sent. */
   public int reads() {
     return reads.get();
+  }
+
+  /** Parts that were sent again, by the file's name and the offset. */
+  public int repeats() {
+    return repeats.get();
   }
 
   private void requireAlive() {
@@ -70,6 +79,9 @@ public final class LocalLender implements CheckpointLender {
       reads.incrementAndGet();
     }
     byte[] data = source.get().read(checkpoint, file, offset, length);
+    if (!sentParts.add(file + "@" + offset)) {
+      repeats.incrementAndGet();
+    }
     CRC32C checksum = new CRC32C();
     checksum.update(data);
     return new Part(wire.apply(data.clone()), (int) checksum.getValue());

@@ -18,6 +18,9 @@ export function isToken(text) {
   return text.startsWith('cad_') || text.length > 60;
 }
 
+/** A read with these fields only looks at what the masters know. */
+export const KNOWN = { syncInterval: -1, loadType: 'NEVER' };
+
 /** The highest epoch that a master has reported to this page; a master of a lower one refuses its requests. */
 let epoch = '';
 
@@ -58,8 +61,13 @@ async function send(place, fields, body, signal) {
   const answer = await fetch(query ? `${place}?${query}` : place, {
     method: body ? 'POST' : 'GET',
     body,
-    // Looking at the page must not add to the requests that a mount has saved.
-    headers: { ...headers(), 'Cadastre-Balance': 'neutral', ...(epoch && { 'Cadastre-Epoch': epoch }), ...(body && { 'Content-Type': 'application/json' }) },
+    headers: {
+      ...headers(),
+      // Only a read that replaces a read of the store saves a request. The page's polls do not.
+      ...(fields?.loadType === KNOWN.loadType && { 'Cadastre-Balance': 'neutral' }),
+      ...(epoch && { 'Cadastre-Epoch': epoch }),
+      ...(body && { 'Content-Type': 'application/json' }),
+    },
     cache: 'no-store',
     signal,
   });

@@ -1,10 +1,13 @@
 // The view of one directory or file.
 
-import { get } from './api.js';
+import { KNOWN, get } from './api.js';
 import { compareButtons } from './compare.js';
-import { ago, command, count, h, link, quoted, size, visible } from './elements.js';
+import { ago, command, count, h, link, quoted, show, size, visible } from './elements.js';
 import { entries } from './entries.js';
 import { crumbs, pathForm } from './paths.js';
+
+const MARK_RETRIES = 6;
+const MARK_PAUSE_MILLIS = 500;
 
 function freshness(status) {
   if (!status.storeUri) {
@@ -15,6 +18,25 @@ function freshness(status) {
   }
   return ['Cached: compared with the store ', ago(status.type === 'directory' ? status.childrenSyncedMillis : status.syncedMillis, 'at an unknown time'), '.',
     status.syncDue && ` A sync is ${visible(status.syncDue)}.`];
+}
+
+function looksUnsynced(status) {
+  return !status.childrenSyncedMillis || status.syncDue?.startsWith('due');
+}
+
+/** The listing may have synced a cached directory. A follower learns the time of that sync up to a few seconds later. */
+async function listedFreshness(path) {
+  const line = h('p', { class: 'soft small' });
+  const update = async (retries) => {
+    const status = await get('/v1/status', { path, ...KNOWN });
+    const early = retries > 0 && looksUnsynced(status);
+    show(line, [early ? 'Cached: reading the time of the last comparison\u2026' : freshness(status)]);
+    if (early) {
+      setTimeout(() => update(retries - 1).catch(() => show(line, ['Cached: compared with the store at an unknown time.'])), MARK_PAUSE_MILLIS);
+    }
+  };
+  await update(MARK_RETRIES);
+  return line;
 }
 
 function pairs(rows) {
@@ -43,15 +65,12 @@ function details(status) {
 /** A directory with its entries, or a file with its attributes. */
 export async function browse({ path = '/', ...choice }) {
   // With confirmAbsence, the response says whether the path is exact.
-  let [status, me] = await Promise.all([get('/v1/status', { path, confirmAbsence: true }), get('/v1/whoami')]);
+  const [status, me] = await Promise.all([get('/v1/status', { path, confirmAbsence: true }), get('/v1/whoami')]);
   const directory = status.type === 'directory';
   const below = directory ? await entries(status, choice) : details(status);
-  if (directory && status.storeUri && !status.exact) {
-    // The listing may have synced the directory.
-    status = await get('/v1/status', { path });
-  }
+  const age = directory && status.storeUri && !status.exact ? await listedFreshness(path) : h('p', { class: 'soft small' }, freshness(status));
   const differences = h('div', { id: 'differences', hidden: true });
-  return [h('section', { class: 'card' }, crumbs('browse', path), h('p', { class: 'soft small' }, freshness(status)),
+  return [h('section', { class: 'card' }, crumbs('browse', path), age,
     h('div', { class: 'choice small' }, directory && h('a', { href: link('sizes', path) }, 'Show sizes'), status.storeUri && compareButtons(status, me, differences)),
     pathForm('browse', path, directory && choice)), differences, below];
 }

@@ -35,6 +35,9 @@ export function headline(quorum) {
   if (!quorum.leader) {
     return ['bad', 'No leader'];
   }
+  if (behind.some((member) => member.name === quorum.leader)) {
+    return ['warn', `${quorum.leader} was elected leader, but is not serving`];
+  }
   if (behind.length === 0) {
     return ['good', size === 1 ? `${quorum.leader} is the leader and the only master` : `${quorum.leader} is the leader; all ${size} masters are healthy`];
   }

@@ -1,6 +1,6 @@
 // The change feeds, and the recent changes of one of them.
 
-import { Refused, get } from './api.js';
+import { KNOWN, Refused, get } from './api.js';
 import { ago, command, count, h, quoted, size, span, table, visible } from './elements.js';
 
 const RECENT = 50;
@@ -31,7 +31,7 @@ async function recent(path) {
   let content;
   try {
     // On an exact mount, each poll would otherwise list the whole subtree in the store.
-    const { changes } = await get('/v1/changes', { path, recent: RECENT, limit: RECENT, allowStale: true, syncInterval: -1, loadType: 'NEVER' });
+    const { changes } = await get('/v1/changes', { path, recent: RECENT, limit: RECENT, allowStale: true, ...KNOWN });
     const rows = changes.filter((change) => change.change !== 'existing').reverse().map(changeRow);
     content = rows.length === 0 ? h('p', { class: 'soft' }, 'No changes are recorded.') : table([['Time'], ['Change'], ['Path'], ['Size', 'wide']], rows);
   } catch (failure) {

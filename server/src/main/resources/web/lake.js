@@ -23,19 +23,27 @@ function comparison(requests) {
   return requests === 0 ? 'No more requests' : `${plural(Math.abs(requests), 'request')} ${requests < 0 ? 'more' : 'fewer'}`;
 }
 
+/** The leader has nearly all costs, so without the counts of one master, the rest could show a loss as a gain. */
+function reportedMounts(known) {
+  const uncounted = (mount) => ({ ...mount, state: mount.state && { ...mount.state, balance: undefined, comparisons: undefined } });
+  return known?.missingMasters?.length > 0 ? known.mounts.map(uncounted) : known?.mounts ?? [];
+}
+
 function summary(quorum, { value: known, failure }) {
   const [kind, text] = headline(quorum);
-  const balances = (known?.mounts ?? []).map((mount) => mount.state?.balance).filter(Boolean);
+  const balances = reportedMounts(known).map((mount) => mount.state?.balance).filter(Boolean);
   const total = balances.reduce((sum, balance) => sum + net(balance), 0);
   let title = quorum.leader ? 'Reading the mounts\u2026' : 'No leader';
-  if (known) {
+  if (failure) {
+    title = 'The mounts are unknown';
+  } else if (known) {
     title = known.mounts.length === 0 ? 'No store is mounted' : plural(known.mounts.length, 'mount');
     title += balances.some((balance) => balance.saved + balance.cost > 0) ? `: ${comparison(total).toLowerCase()} than with the bare ${balances.length === 1 ? 'store' : 'stores'}` : '';
   }
   return h('section', { class: 'card', role: 'status' }, h('h1', {}, title),
     h('p', { class: 'small' }, h('span', { class: `dot ${kind}` }), ' ', h('a', { href: '#/cluster', 'data-key': 'cluster' }, visible(text))),
     failure && h('p', { class: 'bad small' }, `Cannot read the mounts: ${visible(failure.message)}`),
-    known?.missingMasters?.length > 0 && h('p', { class: 'warn small' }, `The balances lack the counts of ${visible(known.missingMasters.join(', '))}.`),
+    known?.missingMasters?.length > 0 && h('p', { class: 'warn small' }, `The balances are unknown without the counts of ${visible(known.missingMasters.join(', '))}.`),
     known?.mounts.length === 0 && command('cadastre fs mount --check /lake s3://BUCKET/'));
 }
 
@@ -55,11 +63,11 @@ function facts({ path, events, options, state }) {
       && [`would have saved up to ${plural(comparisons.avoidableRequests, 'request')} for listings and lookups`, command(intervalCommand(path, '1m'))],
     'Last full sync': ago(state.syncedMillis, state.loaded ? 'unknown' : 'never'),
     Events: events && [`${count(events.changes)} received, ${count(events.missed)} missed`,
-      state.lagMillis !== undefined && h('span', { class: state.lagMillis > 60000 && 'warn' }, `; lag ${span(state.lagMillis)}`),
+      state.lagMillis !== undefined && events.state !== 'failing' && h('span', { class: state.lagMillis > 60000 && 'warn' }, `; lag ${span(state.lagMillis)}`),
       EVENT_STATES[events.state] && h('div', { class: 'warn' }, EVENT_STATES[events.state]),
       h('div', { class: 'soft' }, visible(events.source), ', read ', ago(events.readMillis),
         events.deliveredMillis ? [', last event ', ago(events.deliveredMillis)] : '')],
-    Size: state.files !== undefined && (state.loaded ? `${plural(state.files, 'file')}, ${size(state.bytes)}`
+    Size: state.files !== undefined && (state.loaded ? `${plural(state.files, 'file')}, ${size(state.bytes)} at the last sync`
       : `unknown; ${plural(state.files, 'file')} and ${size(state.bytes)} are loaded so far`),
     Served: balance && `${plural(balance.listings, 'listing')}, ${plural(balance.lookups, 'lookup')}`,
     Saved: balance && `${plural(balance.saved, 'request')} (estimated)`,
@@ -111,6 +119,6 @@ export async function lake({ all }, pendingQuorum) {
   return [
     summary(quorum, mounts),
     caresCard({ quorum, warnings: warnings.value, mounts: known?.mounts, loads: loads.value }),
-    cards(known?.mounts ?? [], all),
+    cards(reportedMounts(known), all),
     known?.gateways.length > 0 && gateways(known.gateways)];
 }

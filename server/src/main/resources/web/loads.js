@@ -27,7 +27,7 @@ function running(load) {
 export function activeTasks({ loads }) {
   const open = loads.filter((load) => !load.endedMillis);
   return h('section', { class: 'card' }, h('h2', {}, 'Active tasks'),
-    open.length ? open.map(running) : h('p', { class: 'soft' }, 'No active tasks. Only superusers see the tasks of other users.'));
+    open.length ? open.map(running) : h('p', { class: 'soft' }, 'No active tasks that you may see.'));
 }
 
 function ended(load) {

@@ -35,6 +35,7 @@ const VIEWS = {
 const main = document.getElementById('main');
 const outage = document.getElementById('outage');
 const who = document.getElementById('who');
+const SIGN_IN = who.textContent;
 const dialog = /** @type {HTMLDialogElement} */ (document.getElementById('identity'));
 
 /** The open view. Whatever arrives for an earlier one is dropped. */
@@ -43,15 +44,18 @@ let current;
 /** The HTTP address of each master, as last reported. */
 let masters = {};
 
-/** @param {boolean} rejected whether the master has refused the identity */
-function showIdentity(rejected = false) {
-  const me = rejected ? '' : identity();
-  who.textContent = me === '' ? 'Sign in' : isToken(me) ? 'Signed in with a token' : `Signed in as ${visible(me)}`;
+/** Shows who the master takes the user for, which a certificate or a token decides. */
+async function showIdentity() {
+  const typed = identity();
+  const me = await get('/v1/whoami').catch(() => undefined);
+  if (me && typed === identity() && (typed || me.authentication !== 'simple')) {
+    who.textContent = `Signed in as ${visible(me.user)}`;
+  }
 }
 
 function askForIdentity() {
   if (!dialog.open) {
-    dialog.querySelector('input').value = identity();
+    dialog.querySelector('input').value = isToken(identity()) ? '' : identity();
     dialog.returnValue = '';
     dialog.showModal();
   }
@@ -83,7 +87,7 @@ function stopIfRejected(view, failure) {
     current = undefined;
     outage.hidden = true;
     main.replaceChildren(failureCard(view, failure));
-    showIdentity(true);
+    who.textContent = SIGN_IN;
     askForIdentity();
   }
 }
@@ -154,7 +158,9 @@ function open() {
   document.title = [fields.path && visible(fields.path), current.title, 'Cadastre'].filter(Boolean).join(' \u2013 ');
   main.classList.remove('old');
   main.replaceChildren(h('p', { class: 'soft', role: 'status' }, 'Loading\u2026'));
-  showIdentity();
+  if (who.textContent === SIGN_IN) {
+    showIdentity();
+  }
   run(current);
 }
 
@@ -168,6 +174,7 @@ document.querySelector('.skip').addEventListener('click', (event) => {
 dialog.addEventListener('close', () => {
   if (dialog.returnValue === 'ok') {
     setIdentity(dialog.querySelector('input').value);
+    who.textContent = SIGN_IN;
     open();
   }
 });

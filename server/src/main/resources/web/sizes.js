@@ -1,7 +1,7 @@
 // The largest entries of a directory, as a bar chart. The chart is a table, so a screen reader reads it as one.
 
 import { get } from './api.js';
-import { command, count, h, link, plural, quoted, size, svg, visible } from './elements.js';
+import { ago, command, count, h, link, plural, quoted, size, svg, visible } from './elements.js';
 import { crumbs } from './paths.js';
 
 const BARS = 25;
@@ -72,7 +72,8 @@ function summary(path, totals) {
       h('a', { href: link('browse', path) }, 'Browse')),
     totals.unreadable > 0 && h('p', { class: 'warn small' },
       `The sizes leave out the contents of ${plural(totals.unreadable, 'directory', 'directories')} that you may not list.`),
-    h('p', { class: 'soft small' }, 'On a mount, these are the sizes as of the last sync. This command first syncs what is due or not loaded:'),
+    h('p', { class: 'soft small' }, totals.syncedMillis && !totals.partial ? ['The last full comparison with the store was ', ago(totals.syncedMillis), '.']
+      : 'On a mount, these are the sizes as of the last sync.', ' Later outside changes may be missing. This command first syncs what is due or not loaded:'),
     command(`cadastre fs du -h ${quoted(path)}`));
 }
 

@@ -19,6 +19,8 @@ const dialog = /** @type {HTMLDialogElement} */ (document.getElementById('cancel
 /** The row that the dialog asks about. The table may change while the dialog is open. */
 let chosen;
 
+window.addEventListener('hashchange', () => dialog.close());
+
 function askToCancel(work) {
   chosen = work;
   dialog.querySelector('p').textContent = `${work.operation} of ${visible(work.path)}, started by ${visible(work.user)}. `

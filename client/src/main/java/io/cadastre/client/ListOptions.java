@@ -18,7 +18,7 @@ import java.util.OptionalLong;
  * @param totals whether to sync the whole subtree if it is due, and to return what {@link
  *     MetadataClient#count} would in {@code FileStatus.getTotals()} of directories. Call {@code
  *     count} for a directory without {@code hasTotals()}: the master omits totals that would need a
- *     walk
+ *     walk, or that lack entries which are not loaded
  * @param skipOlderThanMillis the master may omit entries that were modified before this time. It
  *     skips only the directories that hold nothing newer, so the caller must still filter
  * @param startAfter begins after this entry, which need not exist: a path below the directory,

@@ -25,13 +25,18 @@ public final class MountStateText {
 
   private MountStateText() {}
 
-  /** What follows the mount on its one line. */
-  public static String summary(MountState state) {
+  /**
+   * What follows the mount on its one line.
+   *
+   * @param allCounted false if the counts of a master are missing. The leader has nearly all costs,
+   *     so the rest could show a loss as a gain
+   */
+  public static String summary(MountState state, boolean allCounted) {
     List<String> parts = new ArrayList<>(List.of(freshness(state)));
     if (state.hasSize()) {
       parts.add(size(state));
     }
-    if (state.hasBalance()) {
+    if (state.hasBalance() && allCounted) {
       parts.add(
           "requests saved "
               + count(state.getBalance().getTotal().getSaved())
@@ -42,11 +47,11 @@ public final class MountStateText {
   }
 
   /** The indented lines below the mount. */
-  public static List<String> details(MountEntry mount, long nowMillis) {
+  public static List<String> details(MountEntry mount, boolean allCounted, long nowMillis) {
     MountState state = mount.getState();
     List<String> lines = new ArrayList<>();
     lines.add(row("sync", freshness(state)));
-    if (state.hasComparisons()) {
+    if (state.hasComparisons() && allCounted) {
       addComparisons(lines, mount, nowMillis);
     }
     if (state.getSyncedMillis() > 0) {
@@ -62,14 +67,14 @@ public final class MountStateText {
                   + count(events.getMissed())
                   + " missed"
                   + delivery(events, nowMillis)
-                  + (state.hasLagMillis()
+                  + (state.hasLagMillis() && !events.getState().equals("failing")
                       ? "; synced with a lag of " + TimeText.elapsed(state.getLagMillis())
                       : "")));
     }
     if (state.hasSize()) {
       lines.add(row("size", size(state)));
     }
-    if (state.hasBalance()) {
+    if (state.hasBalance() && allCounted) {
       addBalance(lines, state.getBalance(), nowMillis);
     }
     return lines;
@@ -169,11 +174,11 @@ public final class MountStateText {
             : "");
   }
 
-  /** Why the balances are incomplete or absent; empty if they are whole. */
+  /** Why the balances are left out; empty if they are not. */
   public static Optional<String> gap(MountTable table) {
     if (table.getMissingMastersCount() > 0) {
       return Optional.of(
-          "The balances lack the counts of "
+          "The balances are unknown without the counts of "
               + String.join(", ", table.getMissingMastersList())
               + "; see `cadastre quorum info`");
     }
@@ -202,7 +207,7 @@ public final class MountStateText {
     return counted(state.getSize().getFiles(), "file")
         + ", "
         + (bytes < 1_024 ? counted(bytes, "byte") : SizeText.human(bytes) + "B")
-        + (state.getLoaded() ? "" : " loaded so far");
+        + (state.getLoaded() ? " at the last sync" : " loaded so far");
   }
 
   private static String ago(long millis, long nowMillis) {

@@ -37,9 +37,10 @@ final class CountCommand extends EachPathCommand {
   protected ExitCodes run(MetadataClient client, NamespacePath path) {
     Answer<CountResult> answer =
         client.count(path.toString(), read.options(address().configuration()));
-    new Staleness(output()).look(answer.served());
+    new Staleness(output()).look(path.toString(), answer);
     CountResult count = answer.value();
     total
+        .setPartial(total.getPartial() || count.getPartial())
         .setDirectories(total.getDirectories() + count.getDirectories())
         .setFiles(total.getFiles() + count.getFiles())
         .setBytes(ByteSums.add(total.getBytes(), count.getBytes()));
@@ -62,7 +63,8 @@ final class CountCommand extends EachPathCommand {
                   .put("path", path)
                   .put("directories", count.getDirectories())
                   .put("files", count.getFiles())
-                  .put("bytes", count.getBytes()));
+                  .put("bytes", count.getBytes())
+                  .put("partial", count.getPartial()));
       return;
     }
     if (sums.takeHeader()) {

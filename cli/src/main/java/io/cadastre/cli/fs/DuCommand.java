@@ -3,9 +3,9 @@ package io.cadastre.cli.fs;
 import io.cadastre.cli.base.EachPathCommand;
 import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.cli.base.ReadMixin;
+import io.cadastre.cli.fs.SubtreeSizes.Size;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.ReadOptions;
-import io.cadastre.core.inode.ByteSums;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.path.NamespacePath;
 import java.util.Locale;
@@ -27,7 +27,7 @@ final class DuCommand extends EachPathCommand {
 
   @Mixin private ReadMixin read;
 
-  private long total;
+  private Size total = Size.none("total");
 
   @Override
   protected Optional<ReadMixin> readMixin() {
@@ -39,12 +39,12 @@ final class DuCommand extends EachPathCommand {
     ReadOptions options = read.options(address().configuration());
     SubtreeSizes sizes = new SubtreeSizes(client, options, new Staleness(output()), this::report);
     if (sum) {
-      print(sizes.of(path.toString()), path.toString());
+      print(sizes.of(path.toString()));
     } else {
       sizes.ofEntries(
           path.toString(),
           page -> {
-            page.forEach(size -> print(size.bytes(), size.path()));
+            page.forEach(this::print);
             output().flush();
           });
     }
@@ -54,21 +54,26 @@ final class DuCommand extends EachPathCommand {
   @Override
   protected void finish() {
     if (sums.total()) {
-      print(total, "total");
+      print(total);
     }
   }
 
-  private void print(long bytes, String path) {
-    total = ByteSums.add(total, bytes);
+  private void print(Size size) {
+    total = total.plus(size);
     if (json()) {
-      output().json(Json.object().put("path", path).put("bytes", bytes));
+      output()
+          .json(
+              Json.object()
+                  .put("path", size.path())
+                  .put("bytes", size.bytes())
+                  .put("partial", size.partial()));
       return;
     }
     if (sums.takeHeader()) {
       line("BYTES", "PATH");
     }
     // `sort -h` ignores a unit that follows a space.
-    line(sums.size(bytes).replace(" ", ""), output().name(path));
+    line(sums.size(size.bytes()).replace(" ", ""), output().name(size.path()));
   }
 
   private void line(String size, String path) {

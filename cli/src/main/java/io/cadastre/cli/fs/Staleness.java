@@ -2,14 +2,17 @@ package io.cadastre.cli.fs;
 
 import io.cadastre.cli.base.Output;
 import io.cadastre.cli.format.ListingFormat;
+import io.cadastre.client.Answer;
 import io.cadastre.client.Page;
 import io.cadastre.client.Served;
+import io.cadastre.core.api.proto.CountResult;
 
 /** Warns, once each, that a result is incomplete, may be stale, or shows more than one state. */
 final class Staleness {
   private final Output output;
   private boolean said;
   private boolean saidResumed;
+  private boolean saidPartial;
 
   Staleness(Output output) {
     this.output = output;
@@ -22,6 +25,15 @@ final class Staleness {
       output.note(
           "Warning: the listing was interrupted, and continues on a newer state. Entries that"
               + " were created, deleted or renamed meanwhile may or may not appear.");
+    }
+  }
+
+  void look(String path, Answer<CountResult> count) {
+    look(count.served());
+    if (count.value().getPartial() && !saidPartial) {
+      saidPartial = true;
+      output.note(
+          "Warning: the totals lack what is not loaded, for example below " + output.name(path));
     }
   }
 

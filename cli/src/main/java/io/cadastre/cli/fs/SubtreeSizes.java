@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.atomic.LongAccumulator;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
@@ -33,7 +33,18 @@ final class SubtreeSizes {
   private final Staleness staleness;
   private final Consumer<MetadataException> refusals;
 
-  record Size(String path, long bytes) {}
+  /**
+   * @param partial whether the size lacks entries that are not loaded
+   */
+  record Size(String path, long bytes, boolean partial) {
+    static Size none(String path) {
+      return new Size(path, 0, false);
+    }
+
+    Size plus(Size other) {
+      return new Size(path, ByteSums.add(bytes, other.bytes), partial || other.partial);
+    }
+  }
 
   SubtreeSizes(
       MetadataClient client,
@@ -49,8 +60,8 @@ final class SubtreeSizes {
   /**
    * @throws MetadataException if the path itself cannot be read
    */
-  long of(String path) {
-    return bytes(path, client.async().count(path, options));
+  Size of(String path) {
+    return size(path, client.async().count(path, options));
   }
 
   /** Passes on the sizes of a directory's entries, in the order of a listing. */
@@ -77,13 +88,11 @@ final class SubtreeSizes {
       String path = entry.path();
       try {
         sizes.add(
-            new Size(
-                path,
-                counts.containsKey(path)
-                    ? bytes(path, counts.get(path))
-                    : listedBytes(entry.status())));
+            counts.containsKey(path)
+                ? size(path, counts.get(path))
+                : new Size(path, listedBytes(entry.status()), false));
       } catch (MetadataException e) {
-        TreeWalk.skip(e, refusals.andThen(refusal -> sizes.add(new Size(path, 0))));
+        TreeWalk.skip(e, refusals.andThen(refusal -> sizes.add(Size.none(path))));
       }
     }
     return sizes;
@@ -96,18 +105,18 @@ final class SubtreeSizes {
   /**
    * If the count was refused, adds up the entries instead, which finds each unreadable directory.
    */
-  private long bytes(String path, CompletableFuture<Answer<CountResult>> count) {
+  private Size size(String path, CompletableFuture<Answer<CountResult>> count) {
     try {
       Answer<CountResult> answer = count.join();
-      staleness.look(answer.served());
-      return answer.value().getBytes();
+      staleness.look(path, answer);
+      return new Size(path, answer.value().getBytes(), answer.value().getPartial());
     } catch (CompletionException e) {
       if (!(e.getCause() instanceof MetadataException failure && TreeWalk.isRefusal(failure))) {
         throw e.getCause() instanceof RuntimeException cause ? cause : e;
       }
     }
-    LongAccumulator sum = new LongAccumulator(ByteSums::add, 0);
-    ofEntries(path, sizes -> sizes.forEach(size -> sum.accumulate(size.bytes())));
+    AtomicReference<Size> sum = new AtomicReference<>(Size.none(path));
+    ofEntries(path, sizes -> sizes.forEach(size -> sum.accumulateAndGet(size, Size::plus)));
     return sum.get();
   }
 }

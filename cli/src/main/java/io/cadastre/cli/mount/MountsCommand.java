@@ -50,6 +50,7 @@ public final class MountsCommand extends ClusterCommand {
     MountTable table = client.listMountStates().value();
     boolean lengthy = !json() && (details || output().isTerminal());
     long now = System.currentTimeMillis();
+    boolean allCounted = table.getMissingMastersCount() == 0;
     for (MountEntry mount : selected(table)) {
       if (json()) {
         output().json(MountJson.of(mount));
@@ -57,9 +58,14 @@ public final class MountsCommand extends ClusterCommand {
         print(MountText.line(mount));
       } else if (lengthy) {
         print(MountText.line(mount));
-        MountStateText.details(mount, now).forEach(line -> print(ListingFormat.printable(line)));
+        MountStateText.details(mount, allCounted, now)
+            .forEach(line -> print(ListingFormat.printable(line)));
       } else {
-        print(MountText.line(mount) + " [" + MountStateText.summary(mount.getState()) + "]");
+        print(
+            MountText.line(mount)
+                + " ["
+                + MountStateText.summary(mount.getState(), allCounted)
+                + "]");
       }
     }
     if (lengthy) {

@@ -217,21 +217,25 @@ public final class NamespaceReads {
     }
     return new ReadableTotals(view, call.caller())
         .count(inode(view, pass, path, call.caller()))
-        .map(count -> response(view, call, count).setServed(served(view, need, pass)));
+        .map(count -> response(view, pass, call, count).setServed(served(view, need, pass)));
   }
 
   /** A count that skips the sync has no equivalent in the bare store. */
-  private CallResponse.Builder response(AppliedView view, Call call, CountResult count) {
+  private CallResponse.Builder response(
+      AppliedView view, ReadPass pass, Call call, CountResult count) {
     Count request = call.request().getCount();
     NamespacePath path = NamespacePath.of(request.getPath());
+    LoadedSubtrees loaded = new LoadedSubtrees(sync);
     if (request.getSkipSync()) {
       return CallResponse.newBuilder()
-          .setCount(new LoadedSubtrees(sync).withPartial(view, path, count));
+          .setCount(loaded.withSyncedTime(view, path, loaded.withPartial(view, path, count)));
     }
     if (request.getSync().getBalance() == BalanceEffect.SAVES_REQUESTS) {
       counted.subtree(view, path, count);
     }
-    return CallResponse.newBuilder().setCount(count);
+    boolean unloaded = loaded.maySkipLoad(view, path, request.getSync(), pass.staleReason());
+    return CallResponse.newBuilder()
+        .setCount(unloaded ? loaded.withPartial(view, path, count) : count);
   }
 
   private CompletableFuture<Optional<CallResponse.Builder>> countByWalk(
@@ -243,7 +247,7 @@ public final class NamespaceReads {
           SubtreeCounter counter =
               new SubtreeCounter(
                   view, call.request().getCount(), top, caller, call.deadlineNanos());
-          return response(view, call, counter.count());
+          return response(view, pass, call, counter.count());
         };
     return CompletableFuture.supplyAsync(() -> readNow(need, pass, walk), caller.share().on(scans));
   }

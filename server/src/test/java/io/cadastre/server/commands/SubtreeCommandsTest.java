@@ -36,6 +36,28 @@ final class SubtreeCommandsTest extends CommandsAgainstMaster {
   }
 
   @Test
+  void totalsSayWhenTheyLackWhatIsNotLoaded() throws IOException {
+    Files.writeString(Files.createDirectories(store.resolve("half/known")).resolve("f"), "ab");
+    Files.writeString(Files.createDirectories(store.resolve("half/unknown")).resolve("f"), "c");
+    fs("stat", "--sync-interval=0", "/w/half");
+    fs("ls", "/w/half", "/w/half/known");
+
+    for (String command : List.of("du", "count")) {
+      assertThat(fs(command, "--load-type=NEVER", "/w/half").err()).contains("not loaded");
+      assertThat(fs(command, "--load-type=NEVER", "/w/half/known").err()).isEmpty();
+    }
+    assertThat(fs("du", "--json", "-c", "--load-type=NEVER", "/w/half").out().lines())
+        .containsExactly(
+            "{\"path\":\"/w/half/known\",\"bytes\":2,\"partial\":false}",
+            "{\"path\":\"/w/half/unknown\",\"bytes\":0,\"partial\":true}",
+            "{\"path\":\"total\",\"bytes\":2,\"partial\":true}");
+
+    assertThat(fs("du", "/w/half").err()).isEmpty();
+    assertThat(fs("count", "--json", "--load-type=NEVER", "/w/half").out())
+        .contains("\"bytes\":3,\"partial\":false");
+  }
+
+  @Test
   void findSeesANewFileBelowAnOldDirectoryThatIsNotLoaded() throws IOException {
     Path old = Files.createDirectories(store.resolve("aged/old"));
     Files.createFile(old.resolve("new"));

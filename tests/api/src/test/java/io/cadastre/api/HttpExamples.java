@@ -97,6 +97,8 @@ final class HttpExamples {
     post("/v1/mounts/update", "{'path':'/m','writable':true}");
     get("/v1/mounts");
     get("/v1/mounts?state=true");
+    get("/v1/count?path=/m");
+    get("/v1/count?path=/m&skipSync");
     post("/v1/mounts/check", "{'path':'/m'}");
     post("/v1/mounts/check", "{'storeUri':'" + store.resolve("missing").toUri() + "'}");
     post("/v1/create", "{'path':'/m/f'}");

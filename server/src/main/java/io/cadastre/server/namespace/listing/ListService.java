@@ -228,6 +228,9 @@ public final class ListService {
               ? walk.onlyFile(path.name(), resolution.row())
               : walk;
         };
+    boolean unloaded =
+        totals
+            && loaded.maySkipLoad(lease.view(), path, request.getSync(), served.getStaleReason());
     return new Listing(
         views,
         lease,
@@ -238,6 +241,7 @@ public final class ListService {
             new CurrentAccess(newest, resolver, caller),
             counted,
             shown -> loaded.hasChildCounts(lease.view(), shown, request.getSync()),
+            entry -> !unloaded || loaded.isLoaded(lease.view(), NamespacePath.of(entry)),
             path,
             token.getAfter().isEmpty() && request.getNamePrefix().isEmpty() && pattern == null),
         pattern == null ? request : request.toBuilder().setRecursive(true).build(),

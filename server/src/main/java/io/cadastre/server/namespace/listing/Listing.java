@@ -125,6 +125,7 @@ public final class Listing implements AutoCloseable {
    * @param row of the directory or file itself
    * @param walks starts a walk over the entries, given the directories that it may skip
    * @param hasChildCounts whether the child counts at and below a path on a mount are known
+   * @param hasTotals whether the totals of the directory with this path are complete
    * @param path of the directory or file
    * @param fromStart whether the listing begins with the first entry
    */
@@ -135,6 +136,7 @@ public final class Listing implements AutoCloseable {
       CurrentAccess access,
       ServedReads counted,
       Predicate<NamespacePath> hasChildCounts,
+      Predicate<String> hasTotals,
       NamespacePath path,
       boolean fromStart) {}
 
@@ -332,7 +334,7 @@ public final class Listing implements AutoCloseable {
       extras.setMountPoint(view().mounts().isMountPoint(entry));
       slice = lacksChildCounts(entry) ? slice.withoutChildCounts() : slice;
     }
-    if (withTotals) {
+    if (withTotals && listed.hasTotals().test(directory + block.names().get(slice.from()))) {
       InodeBody body = style.body().toBuilder().setId(block.get(Column.ID, slice.from())).build();
       listed.totals().count(body).ifPresent(extras::setTotals);
     }

@@ -306,7 +306,7 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
     Reason reason = reason(view, read, SyncDepth.SELF, covering, now);
     if (reason == null) {
       return read.interval() < 0
-          ? "not due: the sync interval is -1 (never)"
+          ? "not due: its metadata does not expire"
           : "not due: " + age("less", read, covering);
     }
     return "due: "

@@ -62,7 +62,10 @@ class WebPageSignInTest {
 
       PageChecks.signIn(browser, token(master, authority));
       browser.waitForText("h1", "No store is mounted");
-      assertThat(browser.text("#who")).isEqualTo("Signed in with a token");
+      browser.waitForText("#who", "Signed in as ann");
+      browser.click("#who", "Signed in as ann");
+      assertThat(browser.value("document.querySelector('#identity input').value")).isEqualTo("");
+      browser.press("Escape");
       browser.click("header a", "Loads");
       browser.waitForText("main", "You see only the tasks of the user 'ann'");
     }

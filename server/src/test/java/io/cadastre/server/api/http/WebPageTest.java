@@ -240,6 +240,15 @@ class WebPageTest {
 
   private static void checkAnOutage(Chromium browser, MasterCluster cluster) {
     cluster.makeLeader(KILLED);
+    MemoryStore store = MemoryStore.named("page-outage");
+    store.write("a", 1);
+    try (MetadataClient client = cluster.client()) {
+      client.mount("/m", store.uri(), MountOptions.DEFAULT);
+      client.setPolicy("/m", Map.of("cadastre.user.file.metadata.sync.interval", "1h"));
+    }
+    browser.value("location.hash = '#/browse?path=/m'");
+    browser.waitFor("/Cached: compared with the store \\d+ s ago/.test(document.body.textContent)");
+
     browser.click("header a", "Cluster");
     browser.waitForText("h1", "m2 is the leader; all 3 masters are healthy");
     cluster.kill(KILLED);
@@ -247,6 +256,11 @@ class WebPageTest {
     String silence =
         "Number(document.querySelector('.cares').textContent.match(/at least (\\d+) s/)[1])";
     browser.waitFor(silence + " > " + browser.value(silence));
+
+    browser.click("header a", "Lake");
+    browser.waitForText("main", "without the counts of m2");
+    assertThat(browser.text("main")).contains("/m").doesNotContain("than with the bare store");
+    browser.click("header a", "Cluster");
 
     cluster.kill(KILLED_NEXT);
     browser.waitForText("h1", "No leader");

@@ -159,6 +159,23 @@ class WebPageViewsTest {
   }
 
   @Test
+  void theSizesOfAnExactMountHaveTheirAge() {
+    client.mount("/m", store.uri(), WRITABLE);
+    client.count("/m");
+    open("sizes?path=/");
+    assertThat(browser.text("main")).containsPattern("comparison with the store was \\d+ s ago");
+    assertThat(shell.run("fs", "mounts").out()).contains("2 files, 1 MB at the last sync");
+  }
+
+  @Test
+  void browsingCountsLikeTheReadsOfAnyClient() {
+    client.mount("/m", store.uri(), WRITABLE);
+    open("browse?path=/m/small");
+    await().until(() -> mount().getState().getBalance().getTotal().getListings() == 1);
+    assertThat(mount().getState().getBalance().getTotal().getSaved()).isEqualTo(2);
+  }
+
+  @Test
   void lookingAtAFeedLeavesTheBalanceAlone() {
     client.mount("/m", store.uri(), WRITABLE);
     client.feeds().create("/m", FeedOptions.DEFAULT);

@@ -39,6 +39,9 @@ record CountResource(ApiCalls calls) implements Route.Resource {
   private static Json json(NamespacePath path, Count request, CallResponse response) {
     CountResult result = response.getCount();
     Json json = totals(path.toString(), request, result);
+    if (result.getSyncedMillis() > 0) {
+      json.time("synced", result.getSyncedMillis());
+    }
     if (request.getLargest() > 0) {
       json.put("entries", result.getEntries())
           .put(
@@ -70,7 +73,7 @@ record CountResource(ApiCalls calls) implements Route.Resource {
             .put("directories", count.getDirectories())
             .put("files", count.getFiles())
             .put("bytes", count.getBytes());
-    if (request.getSkipSync()) {
+    if (request.getSkipSync() || count.getPartial()) {
       json.put("partial", count.getPartial());
     }
     return request.getSkipUnreadable() ? json.put("unreadable", count.getUnreadable()) : json;

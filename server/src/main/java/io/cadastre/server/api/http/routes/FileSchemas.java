@@ -58,8 +58,8 @@ final class FileSchemas {
           .optional(
               "partial",
               BOOLEAN,
-              "With `skipSync`: true if the subtree has not been loaded as a whole, so that its"
-                  + " stores may hold more.");
+              "True if the subtree has not been loaded as a whole, so that its stores may hold"
+                  + " more. That needs `skipSync`, the load type NEVER or a `staleReason`.");
 
   private static final Schema ENTRY_TOTALS =
       Schema.object("EntryTotals", "The totals of one entry of a directory.")
@@ -70,6 +70,10 @@ final class FileSchemas {
       Schema.object("Count", "The totals of a subtree.")
           .including(TOTALS)
           .including(CommonSchemas.READ_INFO)
+          .time(
+              "synced",
+              Schema.Presence.OPTIONAL,
+              "With `skipSync`: when the whole subtree was last compared with its stores, if that is known.")
           .optional("entries", INTEGER, "With `largest`: the number of the directory's entries.")
           .optional(
               "largest",

@@ -96,13 +96,14 @@ class StoreEventsProof {
       sending = false;
       reader.join();
       report();
-      // A comparison before the end has found some of them, and the next one finds the others.
-      await().atMost(HANG).until(() -> events(client).getMissed() >= lost);
+      // The first losses that an audit finds make the mount exact, so no audit counts the others.
+      await().atMost(HANG).until(() -> events(client).getMissed() > 0);
+      assertThat(events(client).getState()).isEqualTo("failing");
       figure("lost", lost);
       figure("found by comparisons", events(client).getMissed());
       // On a slow host a comparison may also find a change before its notification is read.
       long late = seconds.stream().filter(taken -> taken > COMPARED_SECONDS / 5.0).count();
-      assertThat(events(client).getMissed()).isBetween((long) lost, lost + late);
+      assertThat(events(client).getMissed()).isLessThanOrEqualTo(lost + late);
       for (int i = 0; i < CHANGES; i++) {
         assertThat(client.getStatus("/m/" + path(i)).value().getSize()).isEqualTo(2);
       }

@@ -85,6 +85,10 @@
   (let [e (str tree "/d" (gen/rand-in random 4) "/e" (gen/rand-in random 6))]
     (if (zero? (gen/rand-in random 3)) (str e "/x" (gen/rand-in random 4)) e)))
 
+(def ^:private store-modes
+  "Each lets the owner search a directory. Otherwise a master that is not root would lock itself out."
+  [0755 0750 0740 0710 0700])
+
 (def ^:private mounted-operations
   [[14 (fn [_ n] {:f :mkdir :value {:path (str unique "/u" n)}})]
    [2 (fn [random n] {:f :mkdir :value {:path (str unique "/u" n) :thrice-within-ms (gen/rand-in random 3000)}})]
@@ -92,7 +96,7 @@
    [12 (fn [random _] {:f :rename :value {:from (name-on-mount random) :to (name-on-mount random)
                                           :overwrite? (zero? (gen/rand-in random 2))}})]
    [10 (fn [random _] {:f :delete :value {:path (name-on-mount random) :recursive? (zero? (gen/rand-in random 2))}})]
-   [8 (fn [random _] {:f :setattr :value {:path (name-on-mount random) :mode (gen/pick random [0755 0750 0700 0640 0600])}})]
+   [8 (fn [random _] {:f :setattr :value {:path (name-on-mount random) :mode (gen/pick random store-modes)}})]
    [8 (fn [random n] {:f :setattr :value {:path (name-on-mount random) :mtime (* 1000 (+ 1000000000 n))}})]
    [4 (fn [random n] {:f :setattr :value {:path (name-on-mount random) :xattrs {"n" (str n)}}})]
    [8 (fn [random _] {:f :stat :value {:path (name-on-mount random)}})]

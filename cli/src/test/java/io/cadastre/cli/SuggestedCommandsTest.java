@@ -111,7 +111,7 @@ class SuggestedCommandsTest {
   }
 
   private static List<Path> sources() throws IOException {
-    try (Stream<Path> files = Files.walk(Checkout.ROOT)) {
+    try (Stream<Path> files = Checkout.files()) {
       return files
           .map(Checkout.ROOT::relativize)
           .filter(file -> SOURCES.matcher(file.toString()).matches())

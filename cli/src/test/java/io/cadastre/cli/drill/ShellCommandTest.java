@@ -34,7 +34,7 @@ class ShellCommandTest {
   @Test
   void itOutlivesAnOutputThatCannotBeWritten() throws InterruptedException {
     File full = new File("/dev/full");
-    assumeTrue(full.exists());
+    assumeTrue(full.canWrite());
     assertThat(run("set -e; seq 100000; seq 100000 >&2; exit 42", Redirect.to(full))).isEqualTo(42);
   }
 }

@@ -2,6 +2,7 @@ package io.cadastre.server.badinput;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cadastre.client.MetadataClient;
 import io.cadastre.core.testing.Needs;
@@ -156,7 +157,9 @@ class BlockedLogsTest {
 
   @Test
   void aFailedWriteOfTheAuditLogIsNotSwallowed() throws Exception {
-    Files.createSymbolicLink(logs.resolve("master-audit.log"), Path.of("/dev/full"));
+    Path full = Path.of("/dev/full");
+    assumeTrue(Files.isWritable(full));
+    Files.createSymbolicLink(logs.resolve("master-audit.log"), full);
     assertThat(start(withStreams(), "OFF").inputReader().readLine()).isEqualTo("not audited");
   }
 

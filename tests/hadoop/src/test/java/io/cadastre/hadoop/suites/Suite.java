@@ -19,6 +19,8 @@ import org.apache.hadoop.fs.contract.AbstractContractRootDirectoryTest;
 import org.apache.hadoop.fs.contract.AbstractFSContract;
 import org.apache.hadoop.fs.contract.ContractOptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Disabled;
+import org.junit.jupiter.api.Test;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.TestExecutionListener;
@@ -82,6 +84,11 @@ enum Suite {
     protected FileSystem createFileSystem() {
       return target.resetFiles();
     }
+
+    @Override
+    @Test
+    @Disabled("It uses only the host's file system, at the path of the tested one")
+    public void testCopyToLocalWithUseRawLocalFileSystemOption() {}
   }
 
   static class FileContextOperations extends FileContextMainOperationsBaseTest {

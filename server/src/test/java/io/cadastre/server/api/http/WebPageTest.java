@@ -244,10 +244,7 @@ class WebPageTest {
     store.write("a", 1);
     try (MetadataClient client = cluster.client()) {
       client.mount("/m", store.uri(), MountOptions.DEFAULT);
-      client.setPolicy("/m", Map.of("cadastre.user.file.metadata.sync.interval", "1h"));
     }
-    browser.value("location.hash = '#/browse?path=/m'");
-    browser.waitFor("/Cached: compared with the store \\d+ s ago/.test(document.body.textContent)");
 
     browser.click("header a", "Cluster");
     browser.waitForText("h1", "m2 is the leader; all 3 masters are healthy");

@@ -33,7 +33,7 @@ final class Staleness {
     if (count.value().getPartial() && !saidPartial) {
       saidPartial = true;
       output.note(
-          "Warning: the totals lack what is not loaded, for example below " + output.name(path));
+          "Warning: totals may lack what is not loaded, for example below " + output.name(path));
     }
   }
 

@@ -114,6 +114,15 @@ public final class NamespaceReads {
     if (!StatusSync.isRequested(request)) {
       return read(need(call, path, SyncDepth.SELF, request.getSync()), reader);
     }
+    // A follower that has not caught up would choose by the previous policies and mounts.
+    return replica
+        .ready(ofState(call), leaderships::require)
+        .thenCompose(_ -> statusWithChosenSync(call, path, reader));
+  }
+
+  private CompletableFuture<CallResponse.Builder> statusWithChosenSync(
+      Call call, NamespacePath path, Reader reader) {
+    GetStatus request = call.request().getGetStatus();
     StatusSync chosen;
     try (AppliedView view = replica.newestView()) {
       chosen = StatusSync.of(view, sync.newestFreshness().rules(), path, request);

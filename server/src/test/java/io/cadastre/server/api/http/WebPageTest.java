@@ -9,6 +9,7 @@ import io.cadastre.client.DirectoryOptions;
 import io.cadastre.client.FeedOptions;
 import io.cadastre.client.FileOptions;
 import io.cadastre.client.ListOptions;
+import io.cadastre.client.LoadOptions;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MountOptions;
 import io.cadastre.client.Operation;
@@ -244,7 +245,14 @@ class WebPageTest {
     store.write("a", 1);
     try (MetadataClient client = cluster.client()) {
       client.mount("/m", store.uri(), MountOptions.DEFAULT);
+      client.setPolicy("/m", Map.of("cadastre.user.file.metadata.sync.interval", "1h"));
+      // The page's listing then finds no change, so its mark reaches the follower late.
+      client.loadMetadata("/m", LoadOptions.DEFAULT, _ -> {});
+      client.invalidate(List.of("/m"), true);
     }
+    browser.value("location.hash = '#/browse?path=/m'");
+    browser.waitFor("/Cached: compared with the store \\d+ s ago/.test(document.body.textContent)");
+    assertThat(browser.text("main")).doesNotContain("A sync is due");
 
     browser.click("header a", "Cluster");
     browser.waitForText("h1", "m2 is the leader; all 3 masters are healthy");
@@ -294,7 +302,13 @@ class WebPageTest {
   @Needs({Tool.CHROMIUM, Tool.AXE_CORE})
   void showsWhoLeadsAndNamesAsTextAndSignsInOnEnter(@TempDir Path directory) throws Exception {
     Map<String, String> http =
-        Map.of("cadastre.master.http.enabled", "true", "cadastre.master.ufs.deadline", "10m");
+        Map.of(
+            "cadastre.master.http.enabled",
+            "true",
+            "cadastre.master.ufs.deadline",
+            "10m",
+            "cadastre.master.metadata.sync.mark.delay",
+            "1s");
     try (MasterCluster cluster = new MasterCluster(directory, PlantedBug.NONE, http)) {
       try (MetadataClient client = cluster.client()) {
         client.createDirectory("/data/in", DirectoryOptions.DEFAULT.withParents(true));

@@ -8,8 +8,6 @@ import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.logging.Logger;
 
 /**
  * The entries in one response of {@code /v1/list}. Its last line says that nothing is missing; a
@@ -21,9 +19,6 @@ final class ListResponse implements Closeable {
    * master's view of every shorter listing before the caller sees its first entry.
    */
   static final int READ_AHEAD_ENTRIES = 1_000;
-
-  private static final Logger LOG = Logger.getLogger(ListResponse.class.getName());
-  private static final AtomicReference<String> LAST_WARNING = new AtomicReference<>();
 
   private final String path;
   private final long earlierEntries;
@@ -102,18 +97,10 @@ final class ListResponse implements Closeable {
       throw refusal;
     } else if (Long.valueOf(entries).equals(line.get("entries"))) {
       lastLine = line;
-      warnIfStale((String) line.get("staleReason"));
       end();
     } else {
       resumable = false;
       throw new IOException("The master has sent " + line.get("entries") + " entries");
-    }
-  }
-
-  /** An engine lists the same directory again and again, so a repeated reason is not logged. */
-  private void warnIfStale(String reason) {
-    if (reason != null && !reason.equals(LAST_WARNING.getAndSet(reason))) {
-      LOG.warning("The listing of " + path + " may be stale or incomplete: " + reason);
     }
   }
 

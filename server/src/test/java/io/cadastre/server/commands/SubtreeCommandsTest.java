@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -55,6 +56,25 @@ final class SubtreeCommandsTest extends CommandsAgainstMaster {
     assertThat(fs("du", "/w/half").err()).isEmpty();
     assertThat(fs("count", "--json", "--load-type=NEVER", "/w/half").out())
         .contains("\"bytes\":3,\"partial\":false");
+  }
+
+  @Test
+  void totalsSayWhenAPolicyBelowTheirTopPreventsALoad() throws IOException {
+    Files.writeString(Files.createDirectories(store.resolve("top/open")).resolve("f"), "ab");
+    Files.writeString(Files.createDirectories(store.resolve("top/shut/in")).resolve("f"), "c");
+    fs("stat", "--sync-interval=0", "/w/top");
+    fs("ls", "/w/top/shut");
+    client.setPolicy("/w/top/shut", Map.of("cadastre.user.file.metadata.load.type", "NEVER"));
+
+    assertThat(fs("count", "--json", "/w/top").out()).contains("\"bytes\":2,\"partial\":true");
+    assertThat(fs("du", "--json", "/w/top").out().lines())
+        .containsExactly(
+            "{\"path\":\"/w/top/open\",\"bytes\":2,\"partial\":false}",
+            "{\"path\":\"/w/top/shut\",\"bytes\":0,\"partial\":true}");
+
+    assertThat(fs("count", "--json", "--load-type=ONCE", "/w/top").out())
+        .contains("\"bytes\":3,\"partial\":false");
+    assertThat(fs("count", "--json", "/w/top").out()).contains("\"bytes\":3,\"partial\":false");
   }
 
   @Test

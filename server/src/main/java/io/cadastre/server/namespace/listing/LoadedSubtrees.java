@@ -34,7 +34,9 @@ public final class LoadedSubtrees {
   /** Whether a read of a subtree may have left a part of it unloaded. */
   public boolean maySkipLoad(
       AppliedView view, NamespacePath top, SyncOptions options, String staleReason) {
-    return !staleReason.isEmpty() || sync.choices().loadType(view, top, options) == LoadType.NEVER;
+    return !staleReason.isEmpty()
+        || sync.choices().loadType(view, top, options) == LoadType.NEVER
+        || !sync.newestFreshness().rules().neverLoadedBelow(view, top, options).isEmpty();
   }
 
   /** Adds the time of the oldest comparison that a count relies on. */

@@ -236,7 +236,8 @@ public final class SyncRules {
   }
 
   /** The policies below a path that keep their directories from being loaded or synced. */
-  List<NamespacePath> neverLoadedBelow(AppliedView view, NamespacePath path, SyncOptions options) {
+  public List<NamespacePath> neverLoadedBelow(
+      AppliedView view, NamespacePath path, SyncOptions options) {
     return policiesBelow(view, path, options)
         .filter(below -> isNeverLoaded(view, below, options))
         .toList();

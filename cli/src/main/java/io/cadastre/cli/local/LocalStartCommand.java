@@ -32,7 +32,9 @@ import picocli.CommandLine.Option;
 public final class LocalStartCommand extends LocalBase {
   private static final int DEFAULT_MASTERS = 3;
   private static final int DEFAULT_BASE_PORT = 19_870;
-  private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+
+  /** Three JVMs can need minutes on a busy host. A master that exits ends the wait at once. */
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
 
   @Option(
       names = "--base-port",

@@ -9,6 +9,7 @@ import io.cadastre.client.CompleteOptions;
 import io.cadastre.client.DirectoryOptions;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MountOptions;
+import io.cadastre.client.ReadOptions;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.server.bootstrap.PlantedBug;
@@ -107,7 +108,10 @@ class WaitTest {
     var waits =
         Stream.generate(() -> sync.client.async().waitFor(MARKER, LONG)).limit(1_000).toList();
     // Outlasts the first checks of the others, which do not accept an earlier lookup.
-    assertThat(sync.client.waitFor(MARKER, Duration.ofSeconds(1))).isEmpty();
+    for (int i = 0; i < 2; i++) {
+      assertThat(sync.client.exists(MARKER, ReadOptions.DEFAULT.withSyncIntervalMillis(0)).value())
+          .isFalse();
+    }
     long start = System.nanoTime();
     awaitLookups(5);
     assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(1));

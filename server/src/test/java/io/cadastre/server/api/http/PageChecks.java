@@ -30,8 +30,9 @@ final class PageChecks {
   private PageChecks() {}
 
   static void typeIdentity(Chromium browser, String identity) {
-    browser.value("document.getElementById('who').click()");
-    browser.waitFor("document.activeElement.name === 'identity'");
+    // The button exists before the page's scripts have loaded.
+    browser.waitFor(
+        "document.getElementById('who').click(), document.activeElement.name === 'identity'");
     browser.type(identity);
   }
 

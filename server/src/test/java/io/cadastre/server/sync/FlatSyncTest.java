@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -365,22 +366,36 @@ class FlatSyncTest {
 
   @Test
   void aCancelledLoadEndsBetweenTwoPagesAndTakesNothingAway() {
-    files("a", 0, 200);
-    sync.start();
+    files("a", 0, 1_000);
+    sync.with("cadastre.master.metadata.sync.tasks.running", "1").start();
+    // A range requests its second page in advance, and its third only if it continues.
+    AtomicInteger thirdPages = new AtomicInteger();
+    sync.store.faults().on(StoreOperation.FLAT_PAGE).page(2).run(thirdPages::incrementAndGet);
     sync.load("/m", ALL);
+    assertThat(thirdPages.getAndSet(0)).isPositive();
     sync.store.remove(name("a", 1));
-    // The leader acts on a cancellation in the background, and then waits for the running pages.
-    sync.store.faults().on(StoreOperation.FLAT_PAGE).delay(Duration.ofSeconds(5));
-    long task = sync.client.startLoad("/m", ALL_AGAIN).value().getTaskId();
-    long before = sync.store.requests(StoreOperation.FLAT_PAGE);
-    await().until(() -> sync.store.requests(StoreOperation.FLAT_PAGE) > before);
-    sync.client.cancelTask(task);
+    Gate gate = sync.store.faults().on(StoreOperation.FLAT_PAGE).page(0).pause();
+    long running = sync.client.startLoad("/m", ALL_AGAIN).value().getTaskId();
+    gate.awaitArrival();
+    long waiting = sync.client.startLoad("/m/a", ALL_AGAIN).value().getTaskId();
+
+    sync.client.cancelTask(running);
+    // The leader acts on cancellations in the background and in order.
+    sync.client.cancelTask(waiting);
+    awaitCancelled(waiting);
+    gate.release();
+    awaitCancelled(running);
+
+    assertThat(thirdPages).hasValue(0);
+    assertThat(known()).isEqualTo(1_000);
+  }
+
+  private void awaitCancelled(long taskId) {
     await()
-        .until(
-            () -> sync.client.listTasks(0, 0).value().getTasks(0).getState().equals("CANCELLED"));
-    // Eight ranges of three pages.
-    assertThat(sync.store.requests(StoreOperation.FLAT_PAGE) - before).isLessThan(20);
-    assertThat(known()).isEqualTo(200);
+        .until(() ->
+            sync.client.listTasks(0, 0).value().getTasksList().stream()
+                .anyMatch(
+                    task -> task.getTaskId() == taskId && task.getState().equals("CANCELLED")));
   }
 
   @Test

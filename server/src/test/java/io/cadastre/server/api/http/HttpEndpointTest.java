@@ -20,12 +20,12 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -48,8 +48,7 @@ class HttpEndpointTest {
           List.of(),
           0);
 
-  private final HttpClient client =
-      HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(5)).build();
+  private final HttpClient client = HttpClient.newBuilder().connectTimeout(Waits.TIMEOUT).build();
   private final Metrics metrics = new Metrics();
   private volatile HealthSource source = () -> FOLLOWER;
   private final HttpEndpoint endpoint =
@@ -72,7 +71,7 @@ class HttpEndpointTest {
     HttpRequest request =
         HttpRequest.newBuilder(uri(path))
             .method(method, HttpRequest.BodyPublishers.noBody())
-            .timeout(Duration.ofSeconds(10))
+            .timeout(Waits.TIMEOUT)
             .build();
     return client.send(request, HttpResponse.BodyHandlers.ofString());
   }
@@ -200,9 +199,11 @@ class HttpEndpointTest {
 
   @Test
   void aFloodIsCutOffAndDoesNotOutlastItself() throws Exception {
+    CountDownLatch admitted = new CountDownLatch(1);
     CountDownLatch release = new CountDownLatch(1);
     source =
         () -> {
+          admitted.countDown();
           await(release);
           return FOLLOWER;
         };
@@ -215,11 +216,13 @@ class HttpEndpointTest {
         socket
             .getOutputStream()
             .write("GET /health HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+        // Several threads admit connections, so later ones could take every place.
+        await(admitted);
       }
       // What does not fit the queue is closed although nothing can be answered yet.
       assertThat(isCutOff(sockets.get(199))).isTrue();
       release.countDown();
-      sockets.get(0).setSoTimeout(10_000);
+      sockets.get(0).setSoTimeout((int) Waits.TIMEOUT.toMillis());
       assertThat(sockets.get(0).getInputStream().read()).isEqualTo('H');
     } finally {
       release.countDown();
@@ -227,11 +230,14 @@ class HttpEndpointTest {
         socket.close();
       }
     }
-    assertThat(send("GET", "/health").statusCode()).isEqualTo(200);
+    // The server frees the places in the background.
+    Awaitility.await()
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .until(() -> send("GET", "/health").statusCode() == 200);
   }
 
   private static boolean isCutOff(Socket socket) throws IOException {
-    socket.setSoTimeout(10_000);
+    socket.setSoTimeout((int) Waits.TIMEOUT.toMillis());
     try {
       return socket.getInputStream().read() == -1;
     } catch (SocketException e) {

@@ -18,7 +18,6 @@ import io.cadastre.ufs.testing.Gate;
 import io.cadastre.ufs.testing.MemoryStore;
 import io.cadastre.ufs.testing.StoreOperation;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -244,7 +243,7 @@ class FlatSyncTest {
     long id = sync.client.startLoad("/m", ALL).value().getTaskId();
     await().until(() -> task(id).getProgress().getRetryReason().contains("circuit open"));
     sync.store.faults().clear();
-    await().atMost(Duration.ofSeconds(60)).until(() -> task(id).getEndedMillis() > 0);
+    await().until(() -> task(id).getEndedMillis() > 0);
     assertThat(task(id).getProgress().getFailed()).isZero();
     assertThat(task(id).getProgress().getCreated()).isEqualTo(201);
   }
@@ -262,7 +261,7 @@ class FlatSyncTest {
     } else {
       sync.client.unmount("/m");
     }
-    await().atMost(Duration.ofSeconds(60)).until(() -> task(id).getEndedMillis() > 0);
+    await().until(() -> task(id).getEndedMillis() > 0);
   }
 
   private LoadTask task(long id) {

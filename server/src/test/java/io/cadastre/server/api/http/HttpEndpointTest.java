@@ -189,7 +189,7 @@ class HttpEndpointTest {
   void garbageIsAnsweredAndForgotten() throws Exception {
     try (Socket socket =
         new Socket(InetAddress.getLoopbackAddress(), endpoint.address().getPort())) {
-      socket.setSoTimeout(5_000);
+      socket.setSoTimeout((int) Waits.TIMEOUT.toMillis());
       socket.getOutputStream().write("\0\1\2 garbage\r\n\r\n".getBytes(StandardCharsets.UTF_8));
       InputStream in = socket.getInputStream();
       assertThat(new String(in.readAllBytes(), StandardCharsets.UTF_8)).startsWith("HTTP/1.1 400");

@@ -138,7 +138,7 @@
                      :results results
                      :lines (cons "A cluster of an older release is killed under 16 writers, and starts on this one"
                                   (proof/kept-rows results))}))
-                (proof/test-map options (test-name "migration-" options) (workload/mixed)
+                (proof/test-map options (test-name "migration-" options) (workload/mixed-without-listings)
                                 {:concurrency 16
                                  :rate proof/gentle-rate
                                  :java-options cluster/restarted-java-options

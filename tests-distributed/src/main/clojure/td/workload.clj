@@ -70,6 +70,15 @@
               :errors checker/errors
               :stats checker/stats}})
 
+(defn mixed-without-listings
+  "Like `mixed`, but lists only at the end. This checkout's client cannot read the listings of the older releases."
+  []
+  (assoc (mixed) :load (fn [test ctx]
+                         (let [operation (mixed-load test ctx)]
+                           (if (= :list (:f operation))
+                             {:f :stat :value (select-keys (:value operation) [:path])}
+                             operation)))))
+
 ;; ---- mounted: the like on a writable mount
 ;;
 ;; Every thread also writes files of its own, step by step, and then moves them to where names collide.

@@ -3,6 +3,7 @@ package io.cadastre.core.block;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.api.proto.ListPage;
+import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -19,14 +20,23 @@ public final class FrameReader {
   /** Columns with higher tags belong to later releases. */
   private static final int TAGS = Frames.FINGERPRINTS + 1;
 
+  /** The field of a page in which a master without blocks sends its entries. */
+  private static final int PLAIN_ENTRIES = 2;
+
   private FrameReader() {}
 
   /**
    * The entries of a page.
    *
-   * @throws MetadataException INTERNAL if the blocks are damaged or incomplete
+   * @throws MetadataException INTERNAL if the blocks are damaged or incomplete, and UNSUPPORTED if
+   *     the master is too old to send blocks
    */
   public static List<FileStatus> entries(ListPage page) {
+    if (page.getUnknownFields().hasField(PLAIN_ENTRIES)) {
+      throw new MetadataException(
+          ErrorCode.UNSUPPORTED,
+          "This client cannot read the master's listings; upgrade the cluster");
+    }
     List<FileStatus> entries = new ArrayList<>();
     ByteBuffer in = page.getBlocks().asReadOnlyByteBuffer().order(ByteOrder.LITTLE_ENDIAN);
     CRC32 checksum = new CRC32();

@@ -110,6 +110,14 @@ class BlocksTest {
   }
 
   @Test
+  void aPageOfAMasterWithoutBlocksIsNotTakenForEmpty() throws Exception {
+    // Field 2 with one empty entry.
+    ListPage page = ListPage.parseFrom(new byte[] {2 << 3 | 2, 0});
+
+    assertThatThrownBy(() -> FrameReader.entries(page)).hasMessageContaining("upgrade the cluster");
+  }
+
+  @Test
   void everySliceDecodesToItsRows() {
     for (int seed = 0; seed < SEEDS; seed++) {
       Random random = new Random(seed);

@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -162,7 +163,8 @@ class SimulationTest {
   void aPlantedBugIsFound(PlantedBug bug) throws IOException {
     Job job = job(1, bug);
     Report report = simulation.run(job);
-    while (!report.failed() && job.seed() < MAX_SEEDS_PER_BUG) {
+    // A bug can already fail the set-up of a run, which says nothing about the invariants.
+    while (!breaksAnInvariant(report) && job.seed() < MAX_SEEDS_PER_BUG) {
       job = job(job.seed() + 1, bug);
       report = simulation.run(job);
     }
@@ -171,5 +173,10 @@ class SimulationTest {
         .as(report.failure())
         .isIn(FINDERS.get(bug).stream().map(Enum::name).toList());
     assertThat(HISTORIES.resolve(job.historyFile())).content().contains(job.command());
+  }
+
+  private static boolean breaksAnInvariant(Report report) {
+    return report.failed()
+        && Stream.of(Invariant.values()).anyMatch(one -> report.failure().startsWith(one + ":"));
   }
 }

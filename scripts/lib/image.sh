@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Builds the container image without a container engine, for a check; source it after harness.sh and test-tools.sh.
 
-DEBIAN_ROOT=$TOOLS_CACHE/image/debian-12.tar
+DEBIAN_ROOT=$TOOLS_CACHE/image/debian-12-base.tar
 BUILDAH=(buildah --root "$WORK/images" --runroot "$WORK/run" --storage-driver vfs)
 
 # Installs Debian 12 into an archive, unless that archive exists.
@@ -12,7 +12,8 @@ cache_debian() { # archive, packages separated by commas
   mv "$1.$$" "$1"
   rm "$WORK/debian.tar"
 }
-cache_base() { cache_debian "$DEBIAN_ROOT" passwd,curl; }
+# RocksDB needs libstdc++, which Temurin's image has too.
+cache_base() { cache_debian "$DEBIAN_ROOT" passwd,curl,libstdc++6; }
 
 TARBALL=$ROOT/dist/target/cadastre-$VERSION.tar.gz
 build_tarball() { ! is_outdated "$TARBALL" || maven -q -DskipTests -pl dist -am package; }

@@ -29,6 +29,7 @@ import java.util.zip.CRC32;
  */
 public final class ClassArchive {
   private static final String REHEARSAL_MAIN = "io.cadastre.server.bootstrap.StartRehearsal";
+  private static final String REHEARSAL_FAILED = "The temporary cluster failed: ";
   private static final Duration REHEARSAL_TIMEOUT = Duration.ofSeconds(90);
 
   /** After a timeout the host is too busy, and another rehearsal would delay every start. */
@@ -158,9 +159,10 @@ public final class ClassArchive {
     prepare(options, REHEARSAL_TIMEOUT);
   }
 
-  void prepare(List<String> options, Duration timeout) throws InterruptedException {
+  /** Returns why the rehearsal failed, if it ran and the cause is known. */
+  Optional<String> prepare(List<String> options, Duration timeout) throws InterruptedException {
     if (!isMissing()) {
-      return;
+      return Optional.empty();
     }
     Path target = file.orElseThrow();
     Path work = null;
@@ -176,11 +178,17 @@ public final class ClassArchive {
       if (!rehearsal.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
         rehearsal.destroyForcibly().waitFor();
         Files.write(timeoutMarker(target), new byte[0]);
-      } else if (rehearsal.exitValue() == 0 && Files.exists(made)) {
+        return Optional.of(REHEARSAL_FAILED + "it took more than " + timeout.toSeconds() + " s");
+      }
+      if (rehearsal.exitValue() == 0 && Files.exists(made)) {
         Files.move(made, target, StandardCopyOption.ATOMIC_MOVE);
       }
+      return new String(Files.readAllBytes(work.resolve("out.log")), StandardCharsets.UTF_8)
+          .lines()
+          .filter(line -> line.startsWith(REHEARSAL_FAILED))
+          .findFirst();
     } catch (IOException e) {
-      // Without the archive a start takes longer; that is all.
+      return Optional.of(e.toString());
     } finally {
       delete(work);
     }

@@ -24,17 +24,17 @@ public final class MasterPrepareCommand extends CliCommand {
   protected ExitCodes run() throws InterruptedException {
     MasterLauncher launcher = MasterLauncher.ofThisProcess(context().environment());
     ClassArchive archive = ClassArchive.best(launcher.classPath());
+    String cause =
+        "It needs write access to the installation's lib/, and a Java with class data sharing";
     if (archive.isMissing()) {
       output().note("Running a temporary cluster to build the archive (about a minute)");
-      archive.prepare(launcher.logging(), TIMEOUT);
+      cause = archive.prepare(launcher.logging(), TIMEOUT).orElse(cause);
     }
-    Path file =
-        archive
-            .file()
-            .filter(Files::isReadable)
-            .orElseThrow(() ->
-                CliFailure.usage(
-                    "Cannot build the archive. It needs write access to the installation's lib/, and a Java with class data sharing. Masters also run without it."));
+    Path file = archive.file().filter(Files::isReadable).orElse(null);
+    if (file == null) {
+      throw CliFailure.usage(
+          "Cannot build the archive. " + cause + ". Masters also run without the archive.");
+    }
     if (json()) {
       output().json(Json.object().put("archive", file.toString()));
     } else {

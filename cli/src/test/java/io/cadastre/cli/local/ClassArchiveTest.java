@@ -120,7 +120,8 @@ class ClassArchiveTest {
             "-XX:+UnlockDiagnosticVMOptions",
             "-XX:+PauseAtStartup",
             "-XX:PauseAtStartupFile=" + lib.resolve("paused"));
-    archive().prepare(paused, Duration.ZERO);
+    assertThat(archive().prepare(paused, Duration.ZERO))
+        .contains("The temporary cluster failed: it took more than 0 s");
     assertThat(archive().isMissing()).isFalse();
     assertThat(archive().options()).isEmpty();
 

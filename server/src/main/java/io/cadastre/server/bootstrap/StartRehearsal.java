@@ -29,6 +29,9 @@ import java.util.stream.Stream;
  * half the processor time until they serve.
  */
 public final class StartRehearsal {
+  /** Starts the line that {@code master prepare} shows after a failure. */
+  private static final String FAILED = "The temporary cluster failed: ";
+
   private static final int MASTERS = 3;
   private static final int ROUNDS = 2;
   private static final long PATIENCE_NANOS = 30_000_000_000L;
@@ -52,6 +55,11 @@ public final class StartRehearsal {
           && rehearse(parts, led, led == 0 && List.of(arguments).contains("--listings"))) {
         led++;
       }
+      if (led < ROUNDS) {
+        System.err.println(FAILED + "no master became the leader in time");
+      }
+    } catch (IOException | RuntimeException | LinkageError e) {
+      System.err.println(FAILED + e);
     } finally {
       delete(directory);
       System.exit(led == ROUNDS ? 0 : 1);

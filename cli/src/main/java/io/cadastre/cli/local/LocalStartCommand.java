@@ -33,7 +33,7 @@ public final class LocalStartCommand extends LocalBase {
   private static final int DEFAULT_MASTERS = 3;
   private static final int DEFAULT_BASE_PORT = 19_870;
 
-  /** Three JVMs can need minutes on a busy host. A master that exits ends the wait at once. */
+  /** Three JVMs can need minutes on a busy host. If a master exits, the wait ends immediately. */
   private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
 
   @Option(

@@ -123,6 +123,7 @@ failures() {
     while read -r class; do
       if ! read -r _ failed _ 2>/dev/null <"$queue/$class/result"; then
         echo "  $class (${queue##*/}) did not finish"
+        cut -c -240 "$queue/$class/failures" 2>/dev/null || true
       elif [ "$failed" != 0 ]; then
         echo "  $class (${queue##*/})"
         grep -vE '^ *(Failures |MethodSource |$)' "$queue/$class/failures" | sed -n '1,10s/^/  /p' | cut -c -240

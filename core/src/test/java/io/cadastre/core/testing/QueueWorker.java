@@ -70,8 +70,14 @@ public final class QueueWorker {
     try (LauncherSession session = LauncherFactory.openSession()) {
       for (String name : Files.readAllLines(queue.resolve("classes"))) {
         if (claim(name)) {
-          String result = run(session.getLauncher(), name);
-          Files.writeString(queue.resolve(name).resolve("result"), result + "\n");
+          try {
+            String result = run(session.getLauncher(), name);
+            Files.writeString(queue.resolve(name).resolve("result"), result + "\n");
+          } catch (OutOfMemoryError | IOException | RuntimeException e) {
+            // JUnit does not report these. The summary at the end of a run must name the cause.
+            Files.writeString(queue.resolve(name).resolve("failures"), "    => " + e + "\n");
+            throw e;
+          }
         }
       }
     }

@@ -1,6 +1,7 @@
 package io.cadastre.core.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.abort;
 
@@ -53,6 +54,13 @@ class QueueWorkerTest {
     }
   }
 
+  static class FullHeap {
+    @Test
+    void allocates() {
+      throw new OutOfMemoryError("as intended");
+    }
+  }
+
   private String drain(Class<?>... classes) throws IOException {
     return drain(Stream.of(classes).map(Class::getName).toList());
   }
@@ -76,6 +84,16 @@ class QueueWorkerTest {
     assertThat(result(Mixed.class)).hasContent("1 1 1");
     assertThat(result(BrokenTearDown.class)).hasContent("1 1 0");
     assertThat(reports.toFile().list()).hasSize(2);
+  }
+
+  @Test
+  void recordsTheErrorThatEndsAWorker() {
+    assertThatThrownBy(() -> drain(FullHeap.class)).isInstanceOf(OutOfMemoryError.class);
+
+    assertThat(result(FullHeap.class)).doesNotExist();
+    assertThat(result(FullHeap.class).resolveSibling("failures"))
+        .content()
+        .contains("OutOfMemoryError: as intended");
   }
 
   @Test

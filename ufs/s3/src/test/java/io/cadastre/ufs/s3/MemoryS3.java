@@ -5,6 +5,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.cadastre.ufs.s3.MemoryBucket.Answer;
 import io.cadastre.ufs.s3.MemoryBucket.Request;
 import io.cadastre.ufs.spi.UnderFileSystem;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -95,7 +96,8 @@ public final class MemoryS3 implements AutoCloseable {
       boolean bodiless = request.method().equals("HEAD") || answer.body().length == 0;
       exchange.sendResponseHeaders(answer.status(), bodiless ? -1 : answer.body().length);
       if (!bodiless) {
-        exchange.getResponseBody().write(answer.body());
+        // The server would keep a buffer of twice the largest write for each connection.
+        new ByteArrayInputStream(answer.body()).transferTo(exchange.getResponseBody());
       }
     }
   }

@@ -95,7 +95,7 @@ abstract class AzureCostTest {
   /** Writes a container with Hadoop's folders, or without any, and mounts it at /m. */
   String mount(List<String> files, boolean folders) {
     String container = blobs.newContainer();
-    files.parallelStream().forEach(file -> blobs.put(container, file, new byte[0]));
+    blobs.putEmpty(container, files);
     if (folders) {
       directories(files).forEach(directory -> blobs.folder(container, directory));
     }

@@ -8,7 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Gatherers;
 
 /**
  * A Blob service on loopback with one account, and the changes that another program makes in it.
@@ -16,6 +18,7 @@ import java.util.Map;
 public interface BlobServer extends AutoCloseable {
   String ACCOUNT = "acct";
   String KEY = Base64.getEncoder().encodeToString("the account key of a test".getBytes(UTF_8));
+  int WRITERS = 32;
 
   /** The value of {@code azure.endpoint}. */
   URI endpoint();
@@ -26,6 +29,19 @@ public interface BlobServer extends AutoCloseable {
   void deleteContainer(String container);
 
   void put(String container, String name, byte[] content);
+
+  /** A parallel stream would deadlock, because the SDK's responses need the common pool. */
+  default void putEmpty(String container, List<String> names) {
+    names.stream()
+        .gather(
+            Gatherers.mapConcurrent(
+                WRITERS,
+                name -> {
+                  put(container, name, new byte[0]);
+                  return name;
+                }))
+        .forEach(_ -> {});
+  }
 
   /** Marks a directory as Hadoop's driver does. */
   void folder(String container, String name);

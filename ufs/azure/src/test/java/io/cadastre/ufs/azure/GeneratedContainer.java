@@ -107,9 +107,7 @@ public final class GeneratedContainer {
   public String write(BlobServer server) {
     String container = server.newContainer();
     folders.forEach(folder -> server.folder(container, folder));
-    keys.parallelStream()
-        .filter(key -> !key.endsWith("/"))
-        .forEach(key -> server.put(container, key, new byte[0]));
+    server.putEmpty(container, keys.stream().filter(key -> !key.endsWith("/")).toList());
     return container;
   }
 

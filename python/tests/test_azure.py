@@ -121,8 +121,9 @@ def test_by_default_a_changed_or_unloaded_blob_is_read(fs: CadastreFileSystem, c
 
 @pytest.mark.parametrize("new", [b"", b"l", b"much longer"])
 def test_with_a_cache_a_changed_length_fails_once(fs: CadastreFileSystem, container: Container, new: bytes) -> None:
-    path = container.load("f", b"listed")
+    container.load("first", b"")
     caching(fs, Place(container.path, None, ""))
+    path = container.load("f", b"listed")
     container.write("f", new)
     with pytest.raises(OSError, match="was replaced in its store"), fs.open(path) as file:
         file.seek(3)

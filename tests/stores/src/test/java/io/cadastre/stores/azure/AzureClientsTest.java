@@ -45,6 +45,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @EnabledIfSystemProperty(named = "cadastre.stores", matches = Azurite.SELECTED)
 @Needs(Tool.AZURITE)
 class AzureClientsTest {
+  private static final Map<String, String> CACHED = Map.of("fs.cadastre.sync.interval", "-1");
+
   @TempDir static java.nio.file.Path directory;
   private static RecordedContainer container;
   private static TestMaster master;
@@ -152,7 +154,7 @@ class AzureClientsTest {
 
   @Test
   void aBlobOfTheSameSizeIsReadAndRefreshed() throws IOException {
-    FileSystem files = warmClient(Map.of());
+    FileSystem files = warmClient(CACHED);
     FileStatus file = listed("f", "old");
     write("f", "new");
 
@@ -164,8 +166,21 @@ class AzureClientsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "s", "much longer"})
-  void aChangedLengthFailsOnce(String replacement) throws IOException {
+  void byDefaultAChangedLengthFailsOnlyAPlannedRead(String replacement) throws IOException {
     FileSystem files = warmClient(Map.of());
+    FileStatus planned = listed("planned", "listed");
+    Path plain = listed("plain", "listed").getPath();
+    write("planned", replacement);
+    write("plain", replacement);
+
+    assertThatThrownBy(() -> text(open(files, planned))).hasMessageContaining("was replaced");
+    assertThat(text(files.open(plain))).isEqualTo(replacement);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "s", "much longer"})
+  void withACacheAChangedLengthFailsOnce(String replacement) throws IOException {
+    FileSystem files = warmClient(CACHED);
     FileStatus planned = listed("planned", "listed");
     Path plain = listed("plain", "listed").getPath();
     write("planned", replacement);
@@ -218,8 +233,8 @@ class AzureClientsTest {
   }
 
   @Test
-  void changesAreRefusedWithoutARequest() throws IOException {
-    FileSystem files = client(Map.of());
+  void withACacheChangesAreRefusedWithoutARequest() throws IOException {
+    FileSystem files = client(CACHED);
     Path file = listed("f", "data").getPath();
     Path local = new Path(Files.writeString(directory.resolve("source"), "new").toUri());
 

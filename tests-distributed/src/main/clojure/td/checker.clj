@@ -173,8 +173,7 @@
                                     (same? after)
                                     unchanged?
                                     (empty? updated-others)
-                                    ;; A background sync may update some of them between the dry run and the load.
-                                    (>= updated-directories (:updated first-load))
+                                    (= updated-directories (:updated first-load))
                                     (every? zero? (vals (dissoc first-load :updated)))
                                     (every? zero? (vals second-load))) true
                                :else false))))

@@ -8,9 +8,11 @@
   (:require [clojure.java.io :as io]
             [clojure.string :as str]
             [td.client :as client]
+            [td.cluster :as cluster]
             [td.namespace-client :as nc])
   (:import (io.cadastre.client ListOptions LoadOptions MetadataClient MountOptions Page ReadOptions)
            (io.cadastre.core.api.proto FileStatus LoadMetadataProgress LoadType)
+           (io.cadastre.core.error ErrorCode MetadataException)
            (io.cadastre.core.inode.proto InodeKind)
            (java.io File)
            (java.nio.file FileVisitOption Files LinkOption OpenOption Path StandardOpenOption)
@@ -113,20 +115,31 @@
                                 [path {:namespace entry :store there}])))}))
 
 (defn- forced-load
-  "A comparison of the whole mount with its store: counts of what it changed."
-  [^MetadataClient c]
-  (let [^LoadMetadataProgress p (.loadMetadata c mount-point
-                                               (-> LoadOptions/DEFAULT (.withRecursive true) (.withForce true))
-                                               (reify Consumer (accept [_ _])))]
-    {:created (.getCreated p) :updated (.getUpdated p) :replaced (.getReplaced p) :deleted (.getDeleted p)
-     :skipped (.getSkipped p) :failed (.getFailed p)}))
+  "Compares the whole mount with its store, and repeats that if an election interrupts it. Returns the counts of the last attempt,
+  and the :differences of a dry run."
+  [^MetadataClient c dry-run?]
+  (cluster/await-true
+   "an uninterrupted load" cluster/hang-s
+   #(try
+      (let [differences (volatile! [])
+            ^LoadMetadataProgress p
+            (.loadMetadata c mount-point
+                           (-> LoadOptions/DEFAULT (.withRecursive true) (.withForce true) (.withDryRun (boolean dry-run?)))
+                           (reify Consumer
+                             (accept [_ progress]
+                               (vswap! differences into (.getDifferencesList ^LoadMetadataProgress progress)))))]
+        {:counts {:created (.getCreated p) :updated (.getUpdated p) :replaced (.getReplaced p) :deleted (.getDeleted p)
+                  :skipped (.getSkipped p) :failed (.getFailed p)}
+         :differences @differences})
+      (catch MetadataException e
+        (when-not (= ErrorCode/UNAVAILABLE (.code e)) (throw e))))))
 
 (defn mount!
   "Mounts a new store that has these directories, and loads it; before the first operation of a test."
   [{:keys [^MetadataClient admin] :as test} paths]
   (doseq [path paths] (.mkdirs (.toFile (in-store test path))))
   (.mount admin mount-point (str "file://" (.getAbsolutePath (directory test))) (.withWritable MountOptions/DEFAULT true))
-  (forced-load admin))
+  (forced-load admin false))
 
 (defn mount-as-sole-writer!
   "As `mount!`, with the interval -1. The model replays only the clients' changes, so no read may sync."
@@ -135,31 +148,21 @@
   (.setPolicy admin "/" {"cadastre.user.file.metadata.sync.interval" "-1"})
   (mount! test paths))
 
-(defn- forced-load-updates
-  "The paths that a forced load would update; it changes nothing."
-  [^MetadataClient c]
-  (let [differences (volatile! [])]
-    (.loadMetadata c mount-point
-                   (-> LoadOptions/DEFAULT (.withRecursive true) (.withForce true) (.withDryRun true))
-                   (reify Consumer
-                     (accept [_ progress]
-                       (vswap! differences into (.getDifferencesList ^LoadMetadataProgress progress)))))
-    (into [] (comp (filter #(str/starts-with? % "update ")) (map #(subs % (count "update ")))) @differences)))
-
 (defn check
-  "After the last operation: the comparison with the store, a forced load of everything, and both again.
+  "After the last operation: the comparison with the store, a forced load of everything, and both again. The counts are those
+  of dry runs before and after the load, because a dry run can be repeated.
 
-  The first load may bring the times of directories in line, and those of nothing else: when an entry comes or goes, the
+  The load may bring the times of directories in line, and those of nothing else: when an entry comes or goes, the
   namespace takes its own time for the directory's, and the store its own, a moment later."
   [{:keys [^MetadataClient admin] :as test}]
   (let [c (.withTimeout admin (Duration/ofMinutes 10))
         first-tree (namespace-tree c)
         before (compared first-tree (store-tree test))
-        updates (forced-load-updates c)
-        loads [(forced-load c) (forced-load c)]
+        [planned _ remaining] (mapv #(forced-load c %) [true false true])
+        updates (keep #(second (re-matches #"update (.*)" %)) (:differences planned))
         second-tree (namespace-tree c)]
     {:before before
-     :loads loads
+     :loads (mapv :counts [planned remaining])
      :updated-directories (count (filter #(or (= mount-point %) (= :dir (get-in first-tree [% :kind]))) updates))
      :updated-others (vec (take 20 (remove #(or (= mount-point %) (= :dir (get-in first-tree [% :kind]))) updates)))
      :after (compared second-tree (store-tree test))

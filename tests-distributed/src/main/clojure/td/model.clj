@@ -55,11 +55,16 @@
 
 (defn- touch [state id index] (assoc-in state [:inodes id :change] index))
 
+(defn had-entries? "Whether an entry has come to this directory, or left it." [inode] (boolean (::had-entries? (meta inode))))
+
+(defn- touch-parent [state id index]
+  (update-in (touch state id index) [:inodes id] vary-meta assoc ::had-entries? true))
+
 (defn- link [state parent name inode index]
   (-> state
       (assoc-in [:edges parent name] (:id inode))
       (assoc-in [:inodes (:id inode)] (assoc inode :change index))
-      (touch parent index)))
+      (touch-parent parent index)))
 
 (defn- subtree [state id]
   (tree-seq #(directory? state %) #(vals (get-in state [:edges %])) id))
@@ -72,7 +77,7 @@
         (update-in [:edges parent] dissoc name)
         (update :edges #(reduce dissoc % gone))
         (update :inodes #(reduce dissoc % gone))
-        (touch parent index))))
+        (touch-parent parent index))))
 
 (defn- refuse [state code] [state {:error code}])
 
@@ -144,7 +149,7 @@
           (refuse state code)
           [(-> (if (:id target) (unlink state (:parent target) (:name target) index) state)
                (update-in [:edges (:parent source)] dissoc (:name source))
-               (touch (:parent source) index)
+               (touch-parent (:parent source) index)
                (link (:parent target) (:name target) inode index))
            {:ok {:id (:id inode) :changed true}}])))))
 

@@ -13,7 +13,7 @@
   - Indexes agree with real time: what began after an answer has an index at least as high, a mutation a higher one.
   - A mutation of unknown outcome may take effect at any time after its call, once, or never: it is applied when an answer
     can be explained by it and not otherwise.
-  - An inode that is marked :maybe-synced? in an answer may have a higher change index than the model's."
+  - An inode that td.syncs has marked :synced in an answer may have a higher change index than the model's."
   (:require [td.history :as history]
             [td.model :as model]))
 
@@ -21,13 +21,19 @@
 
 (defn- unknown? [v] (and (number? v) (neg? v)))
 
+(defn- maybe-synced? [expected seen]
+  (case (:synced seen)
+    :maybe true
+    :if-it-had-entries (model/had-entries? expected)
+    false))
+
 (defn- same-inode? [expected seen]
   (let [same? #(or (unknown? (get expected %)) (= (get expected %) (get seen %)))]
-    (and (= (dissoc expected :id :change :children) (dissoc seen :id :change :children :maybe-synced? :uncounted?))
+    (and (= (dissoc expected :id :change :children) (dissoc seen :id :change :children :synced :uncounted?))
          (or (:uncounted? seen) (= (:children expected) (:children seen)))
          (same? :id)
          (or (same? :change)
-             (and (:maybe-synced? seen) (< (:change expected) (:change seen)))))))
+             (and (maybe-synced? expected seen) (< (:change expected) (:change seen)))))))
 
 (defn distance
   "How many entries of an answer differ from the model's; 0: it is the model's. Over HTTP, not every answer names its inode."

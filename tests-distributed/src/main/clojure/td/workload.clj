@@ -86,7 +86,7 @@
 (def ^:private tree (str mounted/mount-point "/t"))
 (def ^:private incoming (str mounted/mount-point "/in"))
 (def ^:private unique (str mounted/mount-point "/unique"))
-(def ^:private regions "See td.syncs." (into [incoming unique] (map #(str tree "/d" %)) (range 4)))
+(def ^:private initial-directories (into [incoming unique] (map #(str tree "/d" %)) (range 4)))
 
 (defn- name-on-mount
   "A path in a tree of four directories of six names, of which some are directories with four names themselves."
@@ -130,11 +130,14 @@
 
 (defn mounted []
   {:client (mounted/mounted-client {:retries? true :timeout-ms patience-ms})
-   :before #(mounted/mount-as-sole-writer! % regions)
+   :before #(mounted/mount-as-sole-writer! % initial-directories)
    :load (gen/each-thread (mapcat file-steps (range)))
    :final (cons {:f :list :value {:path "/" :recursive? true}}
                 (map (fn [path] {:f :stat :value {:path path}}) ["/" mounted/mount-point tree incoming unique]))
-   :checkers {:replay (fn [test history] (checker/replayed test (syncs/allow regions (syncs/allow-unknown-counts mounted/mount-point history))))
+   :checkers {:replay (fn [test history] (->> history
+                                              (syncs/allow-unknown-counts mounted/mount-point)
+                                              (syncs/allow mounted/mount-point)
+                                              (checker/replayed test)))
               :operation-ids checker/answered-once
               :settled checker/settled
               :store checker/store-agrees

@@ -65,14 +65,20 @@ final class ImitatedPeer extends ClusterServiceGrpc.ClusterServiceImplBase
   }
 
   private void poll(String address, FollowRequest.Builder request) {
-    try {
-      while (true) {
+    while (failure == null && !server.isShutdown()) {
+      try {
         request.setPosition(links.follow(address, request.build()).getThrough());
         batches.incrementAndGet();
+      } catch (MetadataException e) {
+        failure = isTimeout(e) ? null : e;
       }
-    } catch (MetadataException e) {
-      failure = e;
     }
+  }
+
+  /** A real peer repeats a call that has timed out, too. */
+  static boolean isTimeout(Throwable failure) {
+    return failure instanceof MetadataException
+        && failure.getMessage().equals("it did not respond in time");
   }
 
   @Override

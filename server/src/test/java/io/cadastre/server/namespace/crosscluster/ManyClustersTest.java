@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -140,13 +141,15 @@ class ManyClustersTest {
       peer.subscribeTo(own);
     }
 
-    peers.get(0).links.exchange(master.address(), registry.build());
+    await()
+        .ignoreExceptionsMatching(ImitatedPeer::isTimeout)
+        .untilAsserted(() -> peers.get(0).links.exchange(master.address(), registry.build()));
 
     awaitConnected(master, peers.size());
     await()
         .atMost(Waits.TIMEOUT)
         .until(() -> peers.stream().allMatch(one -> one.batches.get() > 2 || one.failure != null));
-    assertThat(peers).extracting(peer -> peer.failure).containsOnlyNulls();
+    assertThat(peers.stream().map(peer -> peer.failure).filter(Objects::nonNull)).isEmpty();
     cost.print("one cluster with " + peers.size() + " imitated peers, including their cost", 1);
   }
 }

@@ -51,10 +51,13 @@ class HdfsBarrierTest {
   private MetadataClient client;
 
   @BeforeEach
-  void start(@TempDir java.nio.file.Path directory) {
+  void start(@TempDir java.nio.file.Path directory) throws IOException {
     for (int i = 0; i < PARTITIONS; i++) {
       store.write("t/p" + i + "/a", 0);
     }
+    // The NameNode scans its open segment for new edits, and other tests may have made it so long
+    // that no read waits for them.
+    files.rollEdits();
     master = TestMaster.in(directory).start();
     client = master.client();
   }

@@ -40,9 +40,8 @@ public final class ServerMain {
   private static final int HALTED = 70;
 
   /**
-   * The size of the common pool. With fewer than two threads, the JVM starts a new thread for each
-   * asynchronous step of a CompletableFuture. Ratis takes such a step for every entry that it
-   * appends, which on two processors costs a twelfth of a follower's time.
+   * The size of the common pool. On two processors it would have one thread, so one slow task would
+   * delay all others. Ratis uses it for every entry that it appends.
    */
   private static final String COMMON_POOL = "java.util.concurrent.ForkJoinPool.common.parallelism";
 
